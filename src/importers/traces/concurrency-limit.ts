@@ -3,7 +3,8 @@
  *
  * With c slots and a FIFO queue, a request begins when it arrives or at the c-th latest end among earlier arrivals,
  * whichever is later (Kiefer and Wolfowitz 1955). That wait does not depend on the request's own work. So the true c
- * makes no request act before it begins, and it leaves the least variance when the waits are subtracted.
+ * makes no request act before it begins, and it leaves the least variance when the waits are subtracted. The same
+ * holds for a LIFO queue, in which each end gives a slot to the latest arrival that waits.
  */
 import { addValue, createMoments, popFromHeap, pushOnHeap, type Moments } from "../../base/index.ts";
 
@@ -18,13 +19,16 @@ export interface Visits {
 }
 
 export interface Limit {
-  /** The limit if `isExact`, and otherwise the lowest one that the visits allow. */
+  /** The limit if `isExact`, and otherwise the lowest one that the visits allow. It is no bound if `hasContention`. */
   readonly atLeast: number;
   /** Whether enough visits waited as a limit predicts. */
   readonly isReached: boolean;
   readonly isExact: boolean;
-  /** Whether visits are slower when others are in flight, although no FIFO limit explains it. */
+  readonly isLifo: boolean;
+  /** Whether visits are slower when others are in flight, although no limit explains all of it. */
   readonly hasContention: boolean;
+  /** The `residual` of the fit. Of two explanations for the same elapsed times, the one with less is better. */
+  readonly residual: number;
   /** The wait of each visit, in the shape of the input. Undefined unless `isReached`. */
   readonly waitsUs: readonly Float64Array[] | undefined;
 }
@@ -36,6 +40,8 @@ interface Fit {
   /** The least-squares slope of the elapsed time on the wait, and its standard error. */
   readonly slope: number;
   readonly slopeError: number;
+  /** The fraction of the elapsed time that the slope attributes to the waits. */
+  readonly share: number;
   /** The sum of squared residuals without the waits, in units of each class's variance. */
   readonly residual: number;
 }
@@ -47,10 +53,16 @@ const MAX_VIOLATIONS = 0.02;
 const MAX_SLOPE_DEVIATION = 0.4;
 /** The number of standard errors from which a difference counts. */
 const Z = 4;
+/** The `driftOf` the work above which it still contains waits. */
+const MAX_DRIFT = 0.15;
+/** Work that is shorter than this varies with the load of its host, which is no sign of a queue. */
+const JITTER_US = 2_000;
+/** The fraction of the elapsed time that must depend on the visits in flight to count as contention. */
+const MIN_CONTENTION = 0.1;
 
 const isEarlier = (a: number, b: number): boolean => a < b;
 
-function waitsWith(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array {
+function fifoWaitsOf(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array {
   const latestEnds: number[] = [];
   return arrivalsUs.map((arrivalUs, at) => {
     const waitUs = latestEnds.length < slots ? 0 : Math.max(0, latestEnds[0]! - arrivalUs);
@@ -60,27 +72,53 @@ function waitsWith(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array 
   });
 }
 
-/** Returns the largest number of intervals that overlap by more than a tolerance. They must be in order of their start. */
-export function peakOverlap(
+function lifoWaitsOf(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array {
+  const waitsUs = new Float64Array(arrivalsUs.length);
+  const running: number[] = [];
+  const waiting: number[] = [];
+  for (let at = 0; at <= arrivalsUs.length; at++) {
+    while (running.length > 0 && running[0]! <= (arrivalsUs[at] ?? Infinity)) {
+      const freeUs = popFromHeap(running, isEarlier)!;
+      const next = waiting.pop();
+      if (next === undefined) continue;
+      waitsUs[next] = freeUs - arrivalsUs[next]!;
+      pushOnHeap(running, Math.max(freeUs, endsUs[next]!), isEarlier);
+    }
+    if (running.length >= slots) waiting.push(at);
+    else if (at < arrivalsUs.length) pushOnHeap(running, endsUs[at]!, isEarlier);
+  }
+  return waitsUs;
+}
+
+/** Returns how many earlier intervals overlap each one by more than a tolerance. They must be in order of their start. */
+export function overlapsOf(
   startsUs: ArrayLike<number>,
   endsUs: ArrayLike<number>,
   toleranceUs: number,
-): number {
+): number[] {
   const ends: number[] = [];
-  let peak = 0;
+  const counts: number[] = [];
   for (let at = 0; at < startsUs.length; at++) {
     while (ends.length > 0 && ends[0]! <= startsUs[at]! + toleranceUs) popFromHeap(ends, isEarlier);
+    counts.push(ends.length);
     pushOnHeap(ends, endsUs[at]!, isEarlier);
-    peak = Math.max(peak, ends.length);
   }
-  return peak;
+  return counts;
 }
 
-function fitOf(slots: number, replicas: readonly Visits[], toleranceUs: number): Fit {
+/** Returns the largest number of intervals that overlap by more than a tolerance. They must be in order of their start. */
+export const peakOverlap = (...intervals: Parameters<typeof overlapsOf>): number =>
+  overlapsOf(...intervals).reduce((peak, count) => Math.max(peak, count + 1), 0);
+
+function fitOf(
+  replicas: readonly Visits[],
+  waitsOf: (visits: Visits) => ArrayLike<number>,
+  toleranceUs: number,
+): Fit {
   const classes = new Map<unknown, { wait: Moments; elapsed: Moments; work: Moments }>();
-  let [waited, violations] = [0, 0];
+  let [waited, violations, totalWaitUs, totalUs] = [0, 0, 0, 0];
   for (const visits of replicas) {
-    const waitsUs = waitsWith(slots, visits);
+    const waitsUs = waitsOf(visits);
     for (let at = 0; at < waitsUs.length; at++) {
       const elapsedUs = visits.elapsedUs[at]!;
       const key = visits.classes[at];
@@ -95,6 +133,8 @@ function fitOf(slots: number, replicas: readonly Visits[], toleranceUs: number):
       addValue(moments.wait, waitUs);
       addValue(moments.elapsed, elapsedUs);
       addValue(moments.work, elapsedUs - waitUs);
+      totalWaitUs += waitUs;
+      totalUs += elapsedUs;
       if (waitUs > toleranceUs) waited++;
       if (waitUs > elapsedUs + toleranceUs) violations++;
     }
@@ -107,7 +147,34 @@ function fitOf(slots: number, replicas: readonly Visits[], toleranceUs: number):
     // Twice the negative log-likelihood of normal residuals, apart from a constant.
     residual += work.count * Math.log(variance);
   }
-  return { waited, violations, slope: products / squares, slopeError: 1 / Math.sqrt(squares), residual };
+  const slope = products / squares;
+  const share = (slope * totalWaitUs) / totalUs;
+  return { waited, violations, slope, slopeError: 1 / Math.sqrt(squares), share, residual };
+}
+
+/**
+ * Returns the variation that the work of consecutive visits has in common, as a fraction of the mean work: the root of
+ * its autocovariance, less the sampling error. Work is independent, but waits that are left in it are not.
+ */
+function driftOf(replicas: readonly Visits[], waitsUs: readonly Float64Array[], toleranceUs: number): number {
+  const classes = new Map<unknown, Moments>();
+  const forEachWork = (visit: (workUs: number, moments: Moments) => void): void => {
+    for (const [replica, { elapsedUs, classes: keys }] of replicas.entries())
+      for (let at = 0; at < keys.length; at++) {
+        if (Number.isNaN(elapsedUs[at])) continue;
+        if (!classes.has(keys[at])) classes.set(keys[at], createMoments());
+        visit(elapsedUs[at]! - waitsUs[replica]![at]!, classes.get(keys[at])!);
+      }
+  };
+  forEachWork((workUs, moments) => addValue(moments, workUs));
+  const products = createMoments();
+  let previous = 0;
+  forEachWork((workUs, { mean }) => {
+    const deviation = (workUs - mean) / (Math.abs(mean) + toleranceUs + JITTER_US);
+    addValue(products, deviation * previous);
+    previous = deviation;
+  });
+  return Math.sqrt(Math.max(0, products.mean - (2 * Math.sqrt(products.squares)) / products.count));
 }
 
 /** Returns the least whole number from `low` to `high` that passes a test, which `high` and all above the result pass. */
@@ -121,16 +188,48 @@ function leastPassing(low: number, high: number, passes: (value: number) => bool
 }
 
 /**
- * Infers the limit that a service or a pool has on each of its replicas.
+ * Returns the whole number from `low` to `high` with the least cost. The cost can have several local minima: if the
+ * load is a fixed number of users, the elapsed times hardly vary even with their waits.
  */
+function cheapest(low: number, high: number, costOf: (value: number) => number): number {
+  const grid = [low];
+  while (grid.at(-1)! < high) grid.push(Math.min(high, Math.ceil(1.25 * grid.at(-1)!)));
+  return grid
+    .flatMap((value, at) => {
+      const [below, above] = [grid[at - 1] ?? value, grid[at + 1] ?? value];
+      if (costOf(value) > Math.min(costOf(below), costOf(above))) return [];
+      return [value, leastPassing(below, above, (one) => costOf(one + 1) >= costOf(one))];
+    })
+    .reduce((best, value) => (costOf(value) < costOf(best) ? value : best));
+}
+
+/** Infers the limit that a service or a pool has on each of its replicas. */
 export function findLimit(replicas: readonly Visits[], toleranceUs: number): Limit {
-  const peak = replicas.reduce(
-    (most, visits) => Math.max(most, peakOverlap(visits.arrivalsUs, visits.endsUs, toleranceUs)),
-    1,
-  );
+  const overlaps = new Map(replicas.map((one) => [one, overlapsOf(one.arrivalsUs, one.endsUs, toleranceUs)]));
+  let peak = 1;
+  for (const counts of overlaps.values()) for (const count of counts) peak = Math.max(peak, count + 1);
+  const fifo = fitLimit(replicas, peak, false, toleranceUs);
+  if (fifo.isExact) return fifo;
+  const { slope, slopeError, share } = fitOf(replicas, (visits) => overlaps.get(visits)!, toleranceUs);
+  if (!(slope > (Z / 2) * slopeError)) return fifo;
+  const lifo = fitLimit(replicas, peak, true, toleranceUs);
+  if (lifo.isReached && !lifo.hasContention && lifo.residual < fifo.residual - Z * Z) return lifo;
+  if (fifo.isReached) return fifo;
+  const hasContention = slope > 2 * Z * slopeError && share > MIN_CONTENTION;
+  return { ...fifo, atLeast: Math.min(fifo.atLeast, lifo.atLeast), hasContention };
+}
+
+function fitLimit(replicas: readonly Visits[], peak: number, isLifo: boolean, toleranceUs: number): Limit {
+  const waitsOf = isLifo ? lifoWaitsOf : fifoWaitsOf;
   const fits = new Map<number, Fit>();
-  const fit = (slots: number): Fit => {
-    if (!fits.has(slots)) fits.set(slots, fitOf(slots, replicas, toleranceUs));
+  const fit = (limit: number): Fit => {
+    // No visit waits from the peak on.
+    const slots = Math.min(limit, peak + 1);
+    if (!fits.has(slots))
+      fits.set(
+        slots,
+        fitOf(replicas, (visits) => waitsOf(slots, visits), toleranceUs),
+      );
     return fits.get(slots)!;
   };
   const lowest = leastPassing(
@@ -138,25 +237,18 @@ export function findLimit(replicas: readonly Visits[], toleranceUs: number): Lim
     peak,
     (slots) => fit(slots).violations <= Math.max(1, MAX_VIOLATIONS * fit(slots).waited),
   );
-  const best = leastPassing(lowest, peak, (slots) => fit(slots + 1).residual >= fit(slots).residual);
+  const best = cheapest(lowest, peak, (slots) => fit(slots).residual);
   const fitsAsWell = (slots: number): boolean => fit(slots).residual - fit(best).residual < Z * Z;
   const atLeast = leastPassing(lowest, best, fitsAsWell);
-  const { waited, slope, slopeError } = fit(best);
+  const { waited, slope, slopeError, residual } = fit(best);
   const isReached =
     waited >= MIN_WAITED &&
     Math.abs(slope - 1) <= MAX_SLOPE_DEVIATION &&
     slope > Z * slopeError &&
     !fitsAsWell(peak + 1);
-  const serial = fit(1);
-  return {
-    atLeast,
-    isReached,
-    isExact: isReached && atLeast === best && !fitsAsWell(best + 1),
-    hasContention:
-      !isReached &&
-      serial.waited >= MIN_WAITED &&
-      serial.slope > 2 * Z * serial.slopeError &&
-      serial.slope > 0.25,
-    waitsUs: isReached ? replicas.map((visits) => waitsWith(best, visits)) : undefined,
-  };
+  // The waits belong to the limit that is reported. With those of a higher one, the capacity would be too low.
+  const waitsUs = isReached ? replicas.map((visits) => waitsOf(atLeast, visits)) : undefined;
+  const hasContention = waitsUs !== undefined && driftOf(replicas, waitsUs, toleranceUs) > MAX_DRIFT;
+  const isExact = isReached && !hasContention && atLeast === best && !fitsAsWell(best + 1);
+  return { atLeast, isReached, isExact, isLifo, hasContention, residual, waitsUs };
 }

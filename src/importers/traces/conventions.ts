@@ -61,19 +61,27 @@ export function operationOf({ name, attributes }: RawSpan): string {
   return name;
 }
 
+/** Returns whether the name of a span's operation is a URL's path, in which any segment can be an ID. */
+export const isPath = ({ attributes }: RawSpan, operation: string): boolean =>
+  operation.includes("/") && !attributes.get("http.route");
+
 const MAX_NAME_LENGTH = 200;
 const MAX_WORDS = 6;
 /** A number, a word with several digits or a long one with any, an e-mail address, or escaped or quoted text. */
 const ID = /^\d+$|\d.*\d.*\d|^(?=.{12})(?=.*\d\D+\d)|^[\da-f]{12,}$|[@%='"]/i;
+/** A segment of a path that is long and has both cases, as a key or a token does. */
+const TOKEN = /^(?=.*[a-z])(?=.*[A-Z]{3}|.*_.*[A-Z]|.*[A-Z].*\d).{16}/;
 
 /** Splits the name of an operation into words, without a host, a query string or IDs. */
-export function wordsOf(operation: string): string[] {
+export function wordsOf(operation: string, hasPath: boolean): string[] {
   const words = operation
     .slice(0, MAX_NAME_LENGTH)
     .replace(/^HTTP (?=[A-Z])|[?#].*|(?:\w+:\/\/[^/]*|[\w.-]+:\d+(?=\/))/gs, "")
     .split(/[\s/:]+/)
     .filter((word) => /[\p{L}\d]/u.test(word));
-  return words.slice(0, MAX_WORDS).map((word) => (ID.test(word) ? ID_PLACEHOLDER : word));
+  return words
+    .slice(0, MAX_WORDS)
+    .map((word) => (ID.test(word) || (hasPath && TOKEN.test(word)) ? ID_PLACEHOLDER : word));
 }
 
 /** Returns the host and port that a client span calls, or "" if it does not say. */

@@ -8,6 +8,7 @@ import {
   standardDeviation,
   sum,
 } from "../../base/index.ts";
+import { overlapsOf } from "./concurrency-limit.ts";
 import { sortedOf } from "./policies.ts";
 import { endpointsOf, type CallGraph, type Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
@@ -23,6 +24,8 @@ export interface Load {
   readonly isEvenlySpaced: boolean;
   /** The number of requests that one traced request stands for. */
   readonly weightOf: (entry: Request) => number;
+  /** The requests per second that one request between `fromUs` and `toUs` stands for. 0 if there is no rate. */
+  readonly ratePerRequest: number;
   /** Returns the rate of a subset of the entries, in requests per second. */
   readonly rateOf: (entries: readonly Request[]) => Finding & { readonly perSecond: number };
 }
@@ -37,7 +40,7 @@ const MIN_SPACING_SAMPLES = 50;
 
 /** @param samplingRate - The fraction of requests that were traced. It overrides what the spans state. */
 export function inferLoad(
-  { services, samplingRates, notes }: CallGraph,
+  { services, samplingRates, notes, toleranceUs }: CallGraph,
   samplingRate: number | undefined,
 ): Load {
   const entries = endpointsOf(services)
@@ -74,6 +77,11 @@ export function inferLoad(
     notes.push(
       "The requests arrive evenly spaced, as from a load generator such as k6. The scenario uses Poisson arrivals, as from independent users, which overload a system sooner. The latency comparison uses `arrivals: constant`.",
     );
+  const users = isEvenlySpaced ? undefined : closedLoopUsersOf(recording, toleranceUs);
+  if (users !== undefined)
+    notes.push(
+      `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals at the same rate, which do not slow down with the system, so its latency can be much higher.`,
+    );
   if (variation > BURSTY_VARIATION)
     notes.push(
       "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so it can queue less than the recorded system did.",
@@ -84,13 +92,31 @@ export function inferLoad(
     const value = `${own}/s`;
     if (!hasRate)
       return { value, perSecond: own, basis: "assumed", detail: "too few traces to measure a rate" };
+    if (some.some(({ isMistimed }) => isMistimed))
+      return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
     const isKnown = isSampled || samplingRate !== undefined;
     return {
       ...measured(value, isKnown ? evidence : `${evidence}, if every request was traced`),
       perSecond: own,
     };
   };
-  return { entries, fromUs, toUs: endUs, isSampled, isEvenlySpaced, weightOf, rateOf };
+  const ratePerRequest = hasRate ? (1e6 * mean(recording.map(weightOf))) / (endUs - fromUs) : 0;
+  return { entries, fromUs, toUs: endUs, isSampled, isEvenlySpaced, weightOf, ratePerRequest, rateOf };
+}
+
+/** Returns the number of users if most requests arrive when exactly one of them is idle. Independent arrivals rarely reach their peak. */
+function closedLoopUsersOf(entries: readonly Request[], toleranceUs: number): number | undefined {
+  if (entries.length < MIN_SPACING_SAMPLES) return undefined;
+  const admitted = entries.filter(({ hasFailed }) => !hasFailed);
+  const counts = overlapsOf(
+    admitted.map(({ startUs }) => startUs),
+    admitted.map(({ endUs }) => endUs),
+    toleranceUs,
+  );
+  const most = counts.reduce((peak, count) => Math.max(peak, count), 0);
+  return most > 0 && 2 * counts.filter((count) => count === most).length > entries.length
+    ? most + 1
+    : undefined;
 }
 
 const gapsOf = (entries: readonly Request[]): number[] =>

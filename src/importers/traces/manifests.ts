@@ -6,6 +6,7 @@ import {
   err,
   formatDuration,
   formatList,
+  groupBy,
   isRecord,
   ok,
   parseDuration,
@@ -13,12 +14,14 @@ import {
   type Result,
 } from "../../base/index.ts";
 import { valueAtPath } from "../../scenario/index.ts";
-import type { ImportedService, Model } from "./model.ts";
+import { UNLIMITED, type ImportedService, type Model } from "./model.ts";
 import { findingOf, measured, sectionOf, type Finding, type Findings } from "./setting.ts";
 
 export interface Manifest {
   readonly kind: string;
   readonly name: string;
+  /** Empty if the object does not state it. */
+  readonly namespace: string;
   readonly spec: Readonly<Record<string, unknown>>;
 }
 
@@ -66,6 +69,7 @@ export function readManifests(file: string, text: string): Result<Manifest[], In
       .map(({ kind, metadata, spec }) => ({
         kind: textOf(kind) || "object",
         name: textOf(asRecord(metadata)["name"]),
+        namespace: textOf(asRecord(metadata)["namespace"]),
         spec: asRecord(spec),
       })),
   );
@@ -103,7 +107,8 @@ class ManifestMerger {
     for (const service of model.services) addToGroup(this.#services, keyOf(service.label), service);
   }
 
-  apply(manifests: readonly Manifest[]): string[] {
+  apply(all: readonly Manifest[]): string[] {
+    const manifests = this.#withoutRivals(all);
     const workloads = new Map<ImportedService, Manifest[]>();
     for (const manifest of manifests.filter(({ kind }) => WORKLOADS.has(kind))) {
       const service = this.#serviceOfWorkload(manifest);
@@ -122,6 +127,38 @@ class ManifestMerger {
         ([reason, items]) => `Ignored in the manifests, because ${reason}: ${formatList(items)}.`,
       ),
     ];
+  }
+
+  /** Leaves out repeated objects, and those for one service in several namespaces, unless its name has one of them. */
+  #withoutRivals(manifests: readonly Manifest[]): Manifest[] {
+    const latest = new Map(manifests.map((one) => [idOf(one), one]));
+    const kept = new Set(manifests.filter((one) => one.name === "" || latest.get(idOf(one)) === one));
+    for (const one of manifests) if (!kept.has(one)) this.#ignore("a later object has the same name", one);
+    const workloads = [...kept].filter(({ kind }) => WORKLOADS.has(kind));
+    const serviceOf = (one: Manifest): ImportedService | undefined => {
+      if (WORKLOADS.has(one.kind)) return this.#serviceOfWorkload(one);
+      if (one.kind === "VirtualService") {
+        const [first] = listOf(one.spec["http"]).flatMap(({ route }) => listOf(route));
+        return this.#serviceNamed(textOf(valueAtPath(first, ["destination", "host"])));
+      }
+      const target = workloads.find(({ name }) => name === valueAtPath(one.spec, ["scaleTargetRef", "name"]));
+      return target && this.#serviceOfWorkload(target);
+    };
+    for (const [service, own] of groupBy([...kept], serviceOf))
+      // A route can be in the namespace of a caller or a gateway, so routes are compared only with each other.
+      for (const rivals of groupBy(own, ({ kind }) => kind === "VirtualService").values()) {
+        const namespaces = new Set(rivals.map(({ namespace }) => namespace).filter(Boolean));
+        if (service === undefined || namespaces.size < 2) continue;
+        const traced = service.label.split(".")[1] ?? "";
+        const reason = namespaces.has(traced)
+          ? "the traces are from another namespace"
+          : "they describe one service in several namespaces (pass only those of the traced one)";
+        for (const one of rivals.filter(({ namespace }) => !namespaces.has(traced) || namespace !== traced)) {
+          kept.delete(one);
+          this.#ignore(reason, { ...one, name: `${one.namespace}/${one.name}` });
+        }
+      }
+    return [...kept];
   }
 
   #ignore(reason: string, { kind, name }: Manifest, part?: string): void {
@@ -190,12 +227,15 @@ class ManifestMerger {
     if (service.hasInstances || replicas === before) return;
     // The limit was found for all replicas together.
     const share = (total: unknown): number => Math.ceil(((total as number) * before) / replicas);
+    const queue = findingOf(settings, "queueSize");
+    if (queue !== undefined)
+      settings.set("queueSize", { ...queue, value: share(queue.value), basis: "assumed" });
     settings.set(
       "concurrency",
-      limit.basis === "assumed"
+      limit.basis === "assumed" && (limit.value as number) >= UNLIMITED
         ? {
             ...limit,
-            detail: `no limit was reached; lower bound ${share(limit.alternative)}`,
+            detail: limit.detail!.replace(/(?<=lower bound )\d+/, (bound) => String(share(Number(bound)))),
             alternative: share(limit.alternative),
           }
         : {
@@ -313,6 +353,7 @@ class ManifestMerger {
   }
 }
 
+const idOf = ({ kind, namespace, name }: Manifest): string => `${kind} ${namespace}/${name}`;
 const keyOf = (name: string): string =>
   name
     .split(".")[0]!

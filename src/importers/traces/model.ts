@@ -1,10 +1,27 @@
 /** Turns a call graph into the settings of a scenario. */
-import { formatList, groupBy, groupDigits, mean, percentile, pluralize, sum } from "../../base/index.ts";
-import { peakOverlap, type Limit } from "./concurrency-limit.ts";
+import {
+  addToGroup,
+  asRecord,
+  formatList,
+  groupBy,
+  groupDigits,
+  mean,
+  percentile,
+  pluralize,
+  sum,
+} from "../../base/index.ts";
 import { formatMeasured } from "./distribution.ts";
 import { inferLoad, type Load } from "./load.ts";
 import { Namespace } from "./names.ts";
-import { attemptsOf, inferPolicy, longTimeoutOf, slowestOf, sortedOf, unknownPolicyOf } from "./policies.ts";
+import {
+  attemptsOf,
+  findStricterPolicies,
+  inferPolicy,
+  longTimeoutOf,
+  slowestOf,
+  sortedOf,
+  unknownPolicyOf,
+} from "./policies.ts";
 import {
   findLimitBeforeSpans,
   findPool,
@@ -12,6 +29,8 @@ import {
   hasBothSpans,
   overheadOf,
   type CallWaits,
+  type ReachedLimit,
+  type ServerLimit,
 } from "./queueing.ts";
 import { attemptsByCaller, isSynchronous, refineCalls } from "./refine-calls.ts";
 import {
@@ -24,8 +43,9 @@ import {
   type Request,
   type Service,
 } from "./requests.ts";
-import { measured, sectionOf, type Finding, type Findings } from "./setting.ts";
-import { inferSteps } from "./steps.ts";
+import { measured, sectionOf, valueOf, type Finding, type Findings } from "./setting.ts";
+import type { Shedding } from "./shedding.ts";
+import { inferSteps, type Target } from "./steps.ts";
 
 /** The latency of an endpoint's successful requests in the recording that gives the load. */
 export interface MeasuredLatency {
@@ -37,6 +57,8 @@ export interface MeasuredLatency {
   readonly p99Us: number | undefined;
   /** The fraction of all its requests that failed. */
   readonly errorRate: number;
+  /** Its successful requests per second, scaled up if the traces are a sample. 0 if it is not known. */
+  readonly goodput: number;
 }
 
 export interface ImportedService {
@@ -61,7 +83,10 @@ export interface Model {
 }
 
 /** The `concurrency` of a service whose limit the traces do not show. */
-const UNLIMITED = 10_000;
+export const UNLIMITED = 10_000;
+/** The name of the pool that stands for a lock. Other pools are named after services. */
+const LOCK = "entry-lock";
+const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
 /** A run has about this many requests, within these durations. */
 const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
 
@@ -71,8 +96,8 @@ const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
  * @param samplingRate - The fraction of requests that were traced, if the user states it.
  */
 export function inferModel(graph: CallGraph, samplingRate: number | undefined): Model {
-  refineCalls(graph);
-  return new ModelBuilder(graph, inferLoad(graph, samplingRate)).build();
+  const shedding = refineCalls(graph);
+  return new ModelBuilder(graph, inferLoad(graph, samplingRate), shedding).build();
 }
 
 /** Returns whether a service only sends requests, one per trace, to one other service, as a load generator does. */
@@ -94,6 +119,7 @@ function isClient(service: Service): boolean {
 class ModelBuilder {
   readonly #graph: CallGraph;
   readonly #load: Load;
+  readonly #shedding: ReadonlyMap<Service, Shedding>;
   readonly #clients: ReadonlySet<Service>;
   readonly #services: readonly Service[];
   readonly #systemNames = new Namespace();
@@ -105,8 +131,11 @@ class ModelBuilder {
   /** The name of the queue in front of each endpoint that is called asynchronously. */
   readonly #queues = new Map<Endpoint, string>();
   readonly #callers = new Map<Service, string[]>();
+  /** The endpoints whose steps are approximate, by the reason. */
+  readonly #caveats = new Map<string, string[]>();
 
-  constructor(graph: CallGraph, load: Load) {
+  constructor(graph: CallGraph, load: Load, shedding: ReadonlyMap<Service, Shedding>) {
+    this.#shedding = shedding;
     this.#graph = graph;
     this.#load = load;
     this.#clients = new Set(graph.services.filter(isClient));
@@ -132,14 +161,13 @@ class ModelBuilder {
     const contended = this.#services.filter((_, at) => limits[at]!.hasContention).map(labelOf);
     if (contended.length > 0)
       this.#graph.notes.push(
-        `Requests are slower when others are in flight, but no FIFO limit explains it, in ${formatList(contended)}. The scenario omits this contention, so it overestimates their capacity.`,
+        `Requests are slower when others are in flight, but no limit explains all of it, in ${formatList(contended)}. The cause can be a shared CPU, a lock, a slow period, replicas without instance IDs, or traces that are a sample (see \`--sampling-rate\`). Their service times include these waits, and their capacity is uncertain.`,
       );
     const section = sectionOf(this.#settings, "services");
     for (const [at, service] of this.#services.entries())
-      section.set(
-        this.#names.get(service)!,
-        this.#serviceOf(service, this.#concurrencyOf(service, limits[at]!)),
-      );
+      section.set(this.#names.get(service)!, this.#serviceOf(service, limits[at]!));
+    for (const [caveat, endpoints] of this.#caveats)
+      this.#graph.notes.push(`The steps of ${formatList(endpoints)} are approximate: ${caveat}.`);
     for (const [endpoint, name] of this.#queues)
       section.set(name, {
         value: { program: "queue", consumer: this.#pathOf(endpoint), prefetch: UNLIMITED, maxDeliveries: 1 },
@@ -174,10 +202,9 @@ class ModelBuilder {
   }
 
   /** Finds the limit of each service and the pools of its callers. The waits for them are then known. */
-  #findLimits(): Limit[] {
+  #findLimits(): ServerLimit[] {
     const { toleranceUs } = this.#graph;
-    const inSpansOf = (service: Service): Limit =>
-      findServerLimit(requestsOf(service), this.#waits, toleranceUs);
+    const inSpansOf = (service: Service): ServerLimit => findServerLimit(service, this.#waits, toleranceUs);
     const inSpans = this.#services.map(inSpansOf);
     const beforeSpans = this.#services.map((service, at) => {
       // The wait of a single caller can be for its pool or for the service. The two limits act alike, so the service gets it.
@@ -194,46 +221,92 @@ class ModelBuilder {
       return undefined;
     });
     // A wait for a pool before the first call looks like a wait for a slot, until the pool is known.
-    return this.#services.map(
-      (service, at) => beforeSpans[at] ?? (this.#pools.has(service) ? inSpansOf(service) : inSpans[at]!),
-    );
+    return this.#services.map((service, at) => {
+      const limit = beforeSpans[at] ?? (this.#pools.has(service) ? inSpansOf(service) : inSpans[at]!);
+      // Without requests whose order is known, no wait can be found.
+      const requests = requestsOf(service);
+      const isUnknown = requests.filter(({ isMistimed }) => isMistimed).length > 0.9 * requests.length;
+      return isUnknown && !limit.isReached ? { ...limit, hasContention: true } : limit;
+    });
   }
 
-  #concurrencyOf(service: Service, limit: Limit): Finding {
-    if (limit.isReached) return this.#reachedLimit(limit);
+  #concurrencyOf(service: Service, limit: ServerLimit): Finding {
+    const requests = requestsOf(service);
+    if (limit.isReached && limit.isLock !== true) return this.#reachedLimit(limit);
+    const maxInFlight = this.#shedding.get(service)?.maxInFlight;
+    const needed = Math.max(1, this.#neededSlots(requests, limit));
+    if (limit.hasContention || limit.isLock === true)
+      return {
+        value: maxInFlight ?? Math.max(UNLIMITED, 2 * needed),
+        basis: "assumed",
+        detail: `${limit.isLock === true ? "the waits for the lock" : "unexplained waits"} hide any limit`,
+        alternative: Math.min(maxInFlight ?? Infinity, needed),
+      };
+    if (maxInFlight !== undefined && limit.atLeast >= maxInFlight)
+      return this.#reachedLimit({ atLeast: maxInFlight, isExact: true }, "further requests were rejected");
     return {
-      value: Math.max(UNLIMITED, 2 * limit.atLeast),
+      value: maxInFlight ?? Math.max(UNLIMITED, 2 * limit.atLeast),
       basis: "assumed",
       detail: `no limit was reached; lower bound ${limit.atLeast}`,
-      alternative: this.#scaledBound(limit.atLeast, requestsOf(service)),
+      // A sample shows fewer requests in flight than there were.
+      alternative: this.#load.isSampled ? Math.max(limit.atLeast, needed) : limit.atLeast,
     };
   }
 
-  /** A sample shows fewer requests in flight than there were. The limit must at least exceed their true mean. */
-  #scaledBound(atLeast: number, requests: readonly Request[]): number {
-    const { isSampled, entries, weightOf, fromUs, toUs } = this.#load;
-    if (!isSampled || toUs === fromUs) return atLeast;
+  /** Returns the slots per replica that carry the recorded load with some headroom, by Little's law. */
+  #neededSlots(requests: readonly Request[], { isLock }: ServerLimit): number {
+    const { ratePerRequest, isSampled, fromUs, toUs } = this.#load;
     const own = requests.filter(({ startUs }) => startUs >= fromUs && startUs <= toUs);
-    const busyUs =
-      mean(entries.map(weightOf)) *
-      sum(own.map(({ startUs, endUs, queuedUs }) => endUs - startUs - queuedUs));
-    return Math.max(atLeast, Math.ceil((1.2 * busyUs) / (toUs - fromUs) / replicasOf(requests)));
+    // A request keeps its slot while it waits for a lock.
+    const busyUs = sum(
+      own.map(({ startUs, endUs, queuedUs }) => endUs - startUs - (isLock === true ? 0 : queuedUs)),
+    );
+    const inFlight = (ratePerRequest * busyUs) / 1e6 / (replicasOf(requests).value as number);
+    return Math.ceil((isSampled ? 1.2 : 1.05) * inFlight);
   }
 
-  #reachedLimit({ atLeast, isExact }: Pick<Limit, "atLeast" | "isExact">): Finding {
-    if (isExact && !this.#load.isSampled) return measured(atLeast, "requests queued for it");
+  #reachedLimit(
+    { atLeast, isExact, hasContention }: ReachedLimit,
+    evidence = "requests queued for it",
+  ): Finding {
+    if (isExact && !this.#load.isSampled) return measured(atLeast, evidence);
+    const alternative = Math.ceil(1.5 * atLeast);
+    if (hasContention === true && !this.#load.isSampled)
+      return {
+        value: atLeast,
+        basis: "assumed",
+        detail: "it explains only a part of the waits",
+        alternative,
+      };
     const detail = this.#load.isSampled
       ? "the traces are a sample"
       : "requests queued, but a higher limit fits too";
-    return { value: atLeast, basis: "lower bound", detail, alternative: Math.ceil(1.5 * atLeast) };
+    return { value: atLeast, basis: "lower bound", detail, alternative };
   }
 
-  #serviceOf(service: Service, concurrency: Finding): Findings {
+  #serviceOf(service: Service, limit: ServerLimit): Findings {
     const requests = requestsOf(service);
     const findings: Findings = new Map();
     const replicas = replicasOf(requests);
-    if (replicas > 1) findings.set("replicas", measured(replicas, "served requests at the same time"));
+    if (replicas.value !== 1 || replicas.basis !== "measured") findings.set("replicas", replicas);
+    const concurrency = this.#concurrencyOf(service, limit);
     findings.set("concurrency", concurrency);
+    if (limit.isLifo)
+      findings.set("queueDiscipline", measured("lifo", "the latest arrivals were served first"));
+    const shedding = this.#shedding.get(service);
+    if (shedding?.maxInFlight !== undefined)
+      findings.set("queueSize", {
+        value: Math.max(0, shedding.maxInFlight - (concurrency.value as number)),
+        basis: concurrency.basis === "measured" ? "measured" : "assumed",
+        detail: `${pluralize(shedding.rejected, "request")} rejected with ${shedding.maxInFlight} in flight`,
+      });
+    if (limit.isLock === true)
+      sectionOf(findings, "pools").set(
+        LOCK,
+        this.#reachedLimit(limit, "requests queued for it, and released it before their first call"),
+      );
+    const doubt = this.#doubtAboutWork(limit);
+    const hasRisingErrors = shedding !== undefined && shedding.maxInFlight === undefined;
     const sent = callsOf(requests);
     const queues = requests.some(({ queuedUs }) => queuedUs > 0) || concurrency.basis !== "assumed";
     if (queues && requests.some(isSynchronous))
@@ -250,32 +323,56 @@ class ModelBuilder {
         basis: "assumed",
         detail: "for publishing",
       });
+    const ownPolicies = new Map<Endpoint, unknown>();
     for (const [target, calls] of groupBy(sent.filter(isSynchronous), ({ endpoint }) => endpoint.service)) {
-      sectionOf(findings, "policies").set(this.#names.get(target)!, this.#policyOf(calls));
+      const stricter = findStricterPolicies(calls, this.#graph.toleranceUs);
+      const others = calls.filter(({ endpoint }) => !stricter.has(endpoint));
+      const shared = this.#policyOf(others.length > 0 ? others : calls);
+      for (const [endpoint, own] of stricter)
+        ownPolicies.set(endpoint, { ...asRecord(valueOf(shared)), ...asRecord(valueOf(own)) });
+      sectionOf(findings, "policies").set(this.#names.get(target)!, shared);
       this.#callers.get(target)!.push(this.#names.get(service)!);
     }
     const context = {
       toleranceUs: this.#graph.toleranceUs,
       loss: 0.005,
       delayed: this.#waits.delayed,
-      targetOf: (call: Request) => this.#targetOf(call),
+      held: limit.isLock === true ? { pool: LOCK } : undefined,
+      targetOf: (call: Request): Target =>
+        call.topic === undefined && ownPolicies.has(call.endpoint)
+          ? { ...this.#targetOf(call), policy: ownPolicies.get(call.endpoint) }
+          : this.#targetOf(call),
     };
     for (const endpoint of service.endpoints.values()) {
-      const { steps, samples } = inferSteps(endpoint, context);
+      const { steps, samples, caveats } = inferSteps(endpoint, context);
       const value = steps.length === 1 && typeof steps[0] !== "string" ? steps[0] : steps;
+      const noted = hasRisingErrors ? [RISING_ERRORS, ...caveats] : caveats;
+      const own = doubt === undefined ? noted : [doubt, ...noted];
+      const evidence = pluralize(samples, "request");
       sectionOf(findings, "endpoints").set(
         this.#names.get(endpoint)!,
-        measured(value, pluralize(samples, "request")),
+        own.length === 0
+          ? measured(value, evidence)
+          : { value, basis: "assumed", detail: `fitted to ${evidence}, but ${own.join(", and ")}` },
       );
+      for (const caveat of noted)
+        addToGroup(this.#caveats, caveat, `${this.#names.get(service)!}.${this.#names.get(endpoint)!}`);
     }
     return findings;
+  }
+
+  /** Returns why the service times behind a limit are not measured, if they are not. */
+  #doubtAboutWork({ hasContention, isReached, isExact }: ServerLimit): string | undefined {
+    if (hasContention) return "the service times include waits";
+    if (this.#load.isSampled) return "a sample can hide waits in the service times";
+    return isReached && !isExact ? "the service times are longer if the limit is higher" : undefined;
   }
 
   #policyOf(calls: readonly Request[]): Finding | Findings {
     return inferPolicy(calls, this.#graph.toleranceUs) ?? unknownPolicyOf(slowestOf(calls));
   }
 
-  #targetOf({ endpoint, topic, caller }: Request): { call: string; pool?: string } {
+  #targetOf({ endpoint, topic, caller }: Request): Target {
     if (topic !== undefined) {
       if (!this.#queues.has(endpoint))
         this.#queues.set(
@@ -372,7 +469,7 @@ class ModelBuilder {
     const hasPool = ({ caller }: Request): boolean =>
       this.#pools.get(caller!.endpoint.service)?.has(endpoint.service) === true;
     const waitOf = (request: Request): number =>
-      isSynchronous(request) && !hasPool(request) ? (this.#waits.insideUs.get(request) ?? 0) : 0;
+      isSynchronous(request) && hasPool(request) ? 0 : (this.#waits.insideUs.get(request) ?? 0);
     const succeeded = requests.filter(({ hasFailed }) => !hasFailed);
     const times = sortedOf(succeeded.map((request) => request.endUs - request.startUs + waitOf(request)));
     if (times.length === 0) return [];
@@ -385,30 +482,52 @@ class ModelBuilder {
         p50Us: percentile(times, 0.5),
         p99Us: isCensored ? undefined : percentile(times, 0.99),
         errorRate: 1 - times.length / requests.length,
+        goodput: recorded.length > 0 ? succeeded.length * this.#load.ratePerRequest : 0,
       },
     ];
   }
 }
 
-/** Returns the most processes of a service that were active together. Restarts and rollouts add processes, but not replicas. */
-function replicasOf(requests: readonly Request[]): number {
-  const lifetimes = Array.from(
-    groupBy(
-      requests.filter(({ instance }) => instance >= 0),
-      ({ instance }) => instance,
-    ).values(),
-    (own) => ({
-      arrivalUs: own.reduce((first, { startUs }) => Math.min(first, startUs), Infinity),
-      endUs: own.reduce((last, { endUs }) => Math.max(last, endUs), 0),
-    }),
+/** A process counts as active for this many of its mean gaps before its first request and after its last. */
+const IDLE_GAPS = 3;
+/** The fraction of requests that must find the same number of active processes for it to be measured. */
+const STEADY_REPLICAS = 0.6;
+
+/** Returns the number of processes that most requests found active. Restarts and rollouts add processes, but not replicas. */
+function replicasOf(requests: readonly Request[]): Finding {
+  const processes = groupBy(
+    requests.filter(({ instance }) => instance >= 0),
+    ({ instance }) => instance,
   );
-  lifetimes.sort((a, b) => a.arrivalUs - b.arrivalUs);
-  return Math.max(
-    1,
-    peakOverlap(
-      lifetimes.map(({ arrivalUs }) => arrivalUs),
-      lifetimes.map(({ endUs }) => endUs),
-      0,
-    ),
-  );
+  if (processes.size <= 1) return measured(1);
+  const arrivals = Array.from(processes.values(), (own) => sortedOf(own.map(({ startUs }) => startUs)));
+  const all = sortedOf(arrivals.flatMap((own) => Array.from(own)));
+  const lifetimes = arrivals.map((own) => {
+    // Long pauses between recordings do not make a process idle.
+    const gapsUs = sortedOf(Array.from(own.subarray(1), (us, at) => us - own[at]!));
+    const idleUs = gapsUs.length === 0 ? 0 : (IDLE_GAPS * percentile(gapsUs, 0.5)) / Math.LN2;
+    return [own[0]! - idleUs, own.at(-1)! + idleUs] as const;
+  });
+  const [starts, ends] = [0, 1].map((side) => sortedOf(lifetimes.map((lifetime) => lifetime[side]!)));
+  let [started, ended] = [0, 0];
+  const counts = all
+    .map((us) => {
+      while (started < starts!.length && starts![started]! <= us) started++;
+      while (ends![ended]! < us) ended++;
+      return started - ended;
+    })
+    .sort();
+  const value = percentile(counts, 0.5);
+  if (
+    counts.filter((count) => count === value).length >= STEADY_REPLICAS * counts.length &&
+    counts.length >= 5 * processes.size
+  )
+    return measured(value, "served requests at the same time");
+  const [least, most] = [counts[0]!, counts.at(-1)!];
+  return {
+    value,
+    basis: "assumed",
+    detail: `${least === most ? most : `${least} to ${most}`} of ${processes.size} processes were active at a time`,
+    alternative: value < most ? most : value < processes.size ? processes.size : Math.min(least, value - 1),
+  };
 }

@@ -1,8 +1,16 @@
 /** Finds timeouts, retries and outages in the calls between services. */
-import { formatPercent, groupBy, mean, percentile, pluralize, standardDeviation } from "../../base/index.ts";
+import {
+  formatPercent,
+  groupBy,
+  mean,
+  percentile,
+  pluralize,
+  standardDeviation,
+  sum,
+} from "../../base/index.ts";
 import { formatMeasured } from "./distribution.ts";
 import { callsOf, type Endpoint, type Request } from "./requests.ts";
-import { measured, type Finding, type Findings } from "./setting.ts";
+import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
 
 export const callTimeOf = ({ sentUs, receivedUs }: Request): number => receivedUs - sentUs;
 export const sortedOf = (values: readonly number[]): Float64Array => new Float64Array(values).sort();
@@ -46,31 +54,55 @@ const [OUTAGE_FAILURES, OUTAGE_WINDOW] = [7, 10];
 /** If this fraction of the other requests fails too, the failures are steady and not an outage. */
 const STEADY_FAILURES = 0.25;
 
+/** The negative logarithm of the probability below which a run of failures is not chance. */
+const MIN_SURPRISE = 7;
+
+const isCausedByShedding = (request: Request): boolean =>
+  request.isShed || request.calls.some(({ isShed }) => isShed);
+
+/** Returns the Chernoff bound on the negative log-probability of so many failures at a steady rate. */
+function surpriseOf(failures: number, count: number, rate: number): number {
+  const termOf = (seen: number, expected: number): number =>
+    seen === 0 ? 0 : seen * Math.log(seen / expected);
+  return termOf(failures, count * rate) + termOf(count - failures, count * (1 - rate));
+}
+
 /** Marks the requests of a service that arrived during an outage, and returns their number. */
 export function markOutages(requests: readonly Request[]): number {
   if (requests.every(({ outcome }) => outcome === "ok")) return 0;
-  const sorted = requests.toSorted((a, b) => a.sentUs - b.sentUs);
+  const sorted = requests.filter((one) => !isCausedByShedding(one)).sort((a, b) => a.sentUs - b.sentUs);
   const failures = [...sorted.keys()].filter((at) => sorted[at]!.outcome !== "ok");
-  const outages: { fromUs: number; toUs: number; kind: "error" | "timeout" }[] = [];
+  /** `from` and `to` are indexes of `failures`. */
+  const bursts: { fromUs: number; toUs: number; from: number; to: number; kind: "error" | "timeout" }[] = [];
   for (const [index, at] of failures.entries()) {
-    const lastAt = failures[index + OUTAGE_FAILURES - 1] ?? Infinity;
+    const to = index + OUTAGE_FAILURES - 1;
+    const lastAt = failures[to] ?? Infinity;
     if (lastAt - at >= OUTAGE_WINDOW) continue;
     const [first, last] = [sorted[at]!, sorted[lastAt]!];
     // Abandoned requests still hold slots after their spans have ended.
     const [fromUs, toUs] = [first.sentUs - callTimeOf(first), last.receivedUs + callTimeOf(last)];
-    if ((outages.at(-1)?.toUs ?? -Infinity) < fromUs) outages.push({ fromUs, toUs, kind: "error" });
-    const outage = outages.at(-1)!;
-    outage.toUs = Math.max(outage.toUs, toUs);
-    if (first.outcome === "timeout") outage.kind = "timeout";
+    if ((bursts.at(-1)?.toUs ?? -Infinity) < fromUs)
+      bursts.push({ fromUs, toUs, from: index, to, kind: "error" });
+    const burst = bursts.at(-1)!;
+    [burst.toUs, burst.to] = [Math.max(burst.toUs, toUs), to];
+    if (first.outcome === "timeout") burst.kind = "timeout";
   }
-  let next = 0;
+  const counts = bursts.map(({ from, to }) => [to - from + 1, failures[to]! - failures[from]! + 1] as const);
+  const otherFailures = failures.length - sum(counts.map(([failed]) => failed));
+  const others = sorted.length - sum(counts.map(([, all]) => all));
+  if (otherFailures >= STEADY_FAILURES * others) return 0;
+  const rate = Math.max(0, otherFailures) / others;
+  const outages = bursts.filter(
+    (_, at) => surpriseOf(...counts[at]!, rate) > Math.log(sorted.length) + MIN_SURPRISE,
+  );
+  let [next, marked] = [0, 0];
   for (const request of sorted) {
     while (next < outages.length && outages[next]!.toUs < request.sentUs) next++;
-    if ((outages[next]?.fromUs ?? Infinity) <= request.sentUs) request.outage = outages[next]!.kind;
+    if ((outages[next]?.fromUs ?? Infinity) > request.sentUs) continue;
+    request.outage = outages[next]!.kind;
+    marked++;
   }
-  const others = sorted.filter(({ outage }) => outage === undefined);
-  if (others.filter(({ outcome }) => outcome !== "ok").length < STEADY_FAILURES * others.length)
-    return sorted.length - others.length;
+  if (marked < sorted.length) return marked;
   for (const request of sorted) request.outage = undefined;
   return 0;
 }
@@ -177,6 +209,40 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
     ["timeout", timeoutOf(attempts, toleranceUs)],
     ["retry", retryOf(chains, calls.length)],
   ]);
+}
+
+/** Fewer failed calls do not show that an endpoint has a policy of its own. */
+const MIN_OWN_FAILURES = 5;
+
+/** Returns the parts of a policy that are measured for one endpoint of a service, and that calls to another exceed. */
+export function findStricterPolicies(
+  calls: readonly Request[],
+  toleranceUs: number,
+): Map<Endpoint, Findings> {
+  const stricter = new Map<Endpoint, Findings>();
+  const groups = groupBy(calls, ({ endpoint }) => endpoint);
+  for (const [endpoint, own] of groups.size > 1 ? groups : []) {
+    if (own.filter(({ outcome }) => outcome !== "ok").length < MIN_OWN_FAILURES) continue;
+    const policy = inferPolicy(own, toleranceUs)!;
+    const others = calls.filter((call) => call.endpoint !== endpoint);
+    const abandoned = own.flatMap(attemptsOf).filter(({ outcome }) => outcome === "timeout");
+    const limitUs =
+      abandoned.length < MIN_OWN_FAILURES
+        ? Infinity
+        : 1.25 * percentile(sortedOf(abandoned.map(callTimeOf)), 0.5) + toleranceUs;
+    const slower = others.filter((call) => call.outage === undefined && callTimeOf(call) > limitUs);
+    if (findingOf(policy, "timeout")!.basis !== "measured" || slower.length < MIN_OWN_FAILURES)
+      policy.delete("timeout");
+    const { value, basis } = findingOf(policy.get("retry") as Findings, "maxAttempts")!;
+    const failures = new Set(own.map((call) => lastAttemptOf(call).outcome));
+    const longer = others.filter(
+      (call) =>
+        call.retry !== undefined && failures.has(call.outcome) && attemptsOf(call).length > (value as number),
+    );
+    if (basis !== "measured" || longer.length < MIN_OWN_FAILURES) policy.delete("retry");
+    if (policy.size > 0) stricter.set(endpoint, policy);
+  }
+  return stricter;
 }
 
 function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {

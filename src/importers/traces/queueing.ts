@@ -2,7 +2,8 @@
 import { groupBy, percentile, popFromHeap, pushOnHeap } from "../../base/index.ts";
 import { findLimit, peakOverlap, type Limit } from "./concurrency-limit.ts";
 import { callTimeOf, sortedOf } from "./policies.ts";
-import type { Request } from "./requests.ts";
+import { requestsOf, type Request, type Service } from "./requests.ts";
+import { quickFailuresOf } from "./shedding.ts";
 
 /** The waits that have been found in the caller's view of a request. */
 export interface CallWaits {
@@ -11,6 +12,8 @@ export interface CallWaits {
   /** The calls that waited for an unknown time before their client span. */
   readonly delayed: Set<Request>;
 }
+
+export type ReachedLimit = Pick<Limit, "atLeast" | "isExact"> & { readonly hasContention?: boolean };
 
 /** Reads the columns of `Visits` from a request. */
 interface View {
@@ -36,7 +39,9 @@ function limitOf(
     return {
       arrivalsUs: columnOf(arrivalOf),
       endsUs: columnOf(endOf),
-      elapsedUs: columnOf((request) => (isCutShort(request) ? NaN : elapsedOf(request))),
+      elapsedUs: columnOf((request) =>
+        isCutShort(request) || request.isMistimed ? NaN : elapsedOf(request),
+      ),
       classes: own.map(({ endpoint }) => endpoint),
     };
   });
@@ -57,25 +62,41 @@ function limitOf(
 const isCutShort = ({ outcome, outage, hasFailed, calls }: Request): boolean =>
   outcome === "timeout" || outage === "timeout" || (outage !== undefined && hasFailed && calls.length === 0);
 
+export interface ServerLimit extends Limit {
+  /** Whether a request releases it before its first call, as it does a lock. Otherwise, it limits the slots. */
+  readonly isLock?: boolean;
+}
+
+/** Returns the time at which a request makes its first call, or ends without one. */
+export const leadEndOf = ({ endUs, calls }: Request): number => Math.min(endUs, calls[0]?.sentUs ?? endUs);
+
 /** Returns the limit of a service whose spans include the time in its queue, and sets `queuedUs`. */
-export function findServerLimit(
-  requests: readonly Request[],
-  { delayed }: CallWaits,
-  toleranceUs: number,
-): Limit {
-  for (const request of requests) request.queuedUs = 0;
-  return limitOf(
-    requests.filter(({ source }) => source !== "lost"),
-    {
-      replicaOf: ({ instance }) => instance,
-      arrivalOf: ({ startUs }) => startUs,
-      endOf: ({ endUs }) => endUs,
-      elapsedOf: ({ startUs, endUs, calls }) =>
-        delayed.has(calls[0]!) ? NaN : Math.min(endUs, calls[0]?.sentUs ?? endUs) - startUs,
-    },
-    (request, waitUs) => (request.queuedUs = waitUs),
-    toleranceUs,
-  );
+export function findServerLimit(service: Service, { delayed }: CallWaits, toleranceUs: number): ServerLimit {
+  const all = requestsOf(service);
+  const quick = quickFailuresOf(service);
+  const requests = all.filter((request) => request.source !== "lost" && !quick.has(request));
+  const heldUntil = (endOf: View["endOf"]): Limit => {
+    for (const request of all) request.queuedUs = 0;
+    return limitOf(
+      requests,
+      {
+        replicaOf: ({ instance }) => instance,
+        arrivalOf: ({ startUs }) => startUs,
+        endOf,
+        elapsedOf: (request) => (delayed.has(request.calls[0]!) ? NaN : leadEndOf(request) - request.startUs),
+      },
+      (request, waitUs) => (request.queuedUs = waitUs),
+      toleranceUs,
+    );
+  };
+  const slots = heldUntil(({ endUs }) => endUs);
+  if (!(slots.isReached || slots.hasContention) || requests.every(({ calls }) => calls.length === 0))
+    return slots;
+  const queuedUs = requests.map((request) => request.queuedUs);
+  const lock = heldUntil(leadEndOf);
+  if (lock.isExact && !lock.isLifo && lock.residual < slots.residual) return { ...lock, isLock: true };
+  for (const [at, request] of requests.entries()) request.queuedUs = queuedUs[at]!;
+  return slots;
 }
 
 /** Returns whether both spans of a synchronous call are known. */
@@ -86,22 +107,30 @@ export const hasBothSpans = ({ source, hasClientSpan, topic }: Request): boolean
 export const overheadOf = (call: Request, { insideUs }: CallWaits): number =>
   callTimeOf(call) - (call.endUs - call.startUs) - (insideUs.get(call) ?? 0);
 
-/** Returns the limit of a service whose spans start only once a request has a slot, as with a thread pool. */
+/** Returns the limit of a service whose spans start only once a request has a slot, as with a thread pool or a consumer. */
 export function findLimitBeforeSpans(
   requests: readonly Request[],
   waits: CallWaits,
   toleranceUs: number,
 ): Limit {
-  const calls = requests.filter(hasBothSpans);
-  const transitUs =
-    calls.length === 0 ? 0 : percentile(sortedOf(calls.map((call) => overheadOf(call, waits))), 0.1);
+  const isMessage = ({ source, hasClientSpan, topic }: Request): boolean =>
+    source === "server" && hasClientSpan && topic !== undefined;
+  // A message waits in its broker. The time since it was sent includes the offset of the clocks, as `transitUs` does.
+  const isConsumer = 2 * requests.filter(isMessage).length > requests.length;
+  const calls = requests.filter(
+    isConsumer ? isMessage : (request) => hasBothSpans(request) && !request.isShed,
+  );
+  const delayOf = (call: Request): number =>
+    isConsumer ? call.startUs - call.sentUs : overheadOf(call, waits);
+  const transitUs = calls.length === 0 ? 0 : percentile(sortedOf(calls.map(delayOf)), 0.1);
+  const leastUs = isConsumer ? calls.reduce((least, call) => Math.min(least, delayOf(call)), 0) : 0;
   return limitOf(
     calls,
     {
       replicaOf: ({ instance }) => instance,
-      arrivalOf: (call) => call.startUs - overheadOf(call, waits) + transitUs,
+      arrivalOf: (call) => call.startUs - delayOf(call) + transitUs,
       endOf: ({ endUs }) => endUs,
-      elapsedOf: (call) => overheadOf(call, waits),
+      elapsedOf: (call) => delayOf(call) - leastUs,
     },
     (call, waitUs) => waits.insideUs.set(call, (waits.insideUs.get(call) ?? 0) + waitUs),
     toleranceUs,
@@ -113,9 +142,9 @@ export function findPool(
   attempts: readonly Request[],
   waits: CallWaits,
   toleranceUs: number,
-): Pick<Limit, "atLeast" | "isExact"> | undefined {
+): ReachedLimit | undefined {
   const limit = limitOf(
-    attempts.filter(hasBothSpans),
+    attempts.filter((call) => hasBothSpans(call) && !call.caller!.isMistimed),
     {
       replicaOf: ({ caller }) => caller!.instance,
       arrivalOf: ({ sentUs }) => sentUs,
@@ -140,10 +169,10 @@ function findPoolBeforeSpans(
   attempts: readonly Request[],
   waits: CallWaits,
   toleranceUs: number,
-): Pick<Limit, "atLeast" | "isExact"> | undefined {
+): ReachedLimit | undefined {
   const replicas = Array.from(
     groupBy(
-      attempts.filter(({ hasClientSpan }) => hasClientSpan),
+      attempts.filter(({ hasClientSpan, caller }) => hasClientSpan && !caller!.isMistimed),
       ({ caller }) => caller!.instance,
     ).values(),
     (own) => own.toSorted((a, b) => a.sentUs - b.sentUs),
@@ -160,31 +189,39 @@ function findPoolBeforeSpans(
       ),
     0,
   );
-  let handoffs = 0;
-  const filled: Request[] = [];
+  const leadsUs = attempts
+    .filter(({ caller }) => caller!.queuedUs === 0)
+    .map(({ caller }) => leadEndOf(caller!) - caller!.startUs);
+  const hasLead = leadsUs.length > 0 && percentile(sortedOf(leadsUs), 0.05) > 2 * (HANDOFF_US + toleranceUs);
+  let [handoffs, filled] = [0, 0];
+  const delayed: Request[] = [];
   const endsFirst = (a: Request, b: Request): boolean => a.receivedUs < b.receivedUs;
   for (const calls of replicas) {
     const active: Request[] = [];
     let released: Request | undefined;
+    let fullUntilUs = -Infinity;
     for (const call of calls) {
+      if (active.length >= size) fullUntilUs = active[0]!.receivedUs;
       while (active.length > 0 && active[0]!.receivedUs <= call.sentUs + toleranceUs)
         released = popFromHeap(active, endsFirst);
       pushOnHeap(active, call, endsFirst);
+      // If two connections are released together, the first of two waiters does not fill the pool.
+      if (active.length >= size || call.sentUs - fullUntilUs <= HANDOFF_US + toleranceUs) delayed.push(call);
       if (active.length < size) continue;
-      filled.push(call);
+      filled++;
       const { caller } = call;
-      // A caller that only now got a slot of its own service did not wait for a connection.
+      // A caller that only now got a slot of its own service did not wait for a connection, unless it had work to do first.
       const wasWaiting =
         released !== undefined &&
         released.caller !== caller &&
-        caller!.startUs + caller!.queuedUs < released.receivedUs - toleranceUs;
+        caller!.startUs + (hasLead ? 0 : caller!.queuedUs) < released.receivedUs - toleranceUs;
       if (wasWaiting && call.sentUs - released!.receivedUs <= HANDOFF_US + toleranceUs) handoffs++;
     }
   }
   // By chance, a call starts that soon after an end about as often as the window fits between two ends.
   const typicalUs = attempts.length === 0 ? 0 : percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
   const chance = (size * (HANDOFF_US + 2 * toleranceUs)) / typicalUs;
-  if (handoffs < MIN_HANDOFFS || handoffs < Math.max(0.15, 4 * chance) * filled.length) return undefined;
-  for (const call of filled) waits.delayed.add(call);
+  if (handoffs < MIN_HANDOFFS || handoffs < Math.max(0.15, 4 * chance) * filled) return undefined;
+  for (const call of delayed) waits.delayed.add(call);
   return { atLeast: size, isExact: true };
 }

@@ -1,5 +1,6 @@
 /** Classifies the calls of a graph: timeouts, outages, background calls, retries and recursion. */
 import { formatList, groupBy, groupDigits, pluralize } from "../../base/index.ts";
+import { markClockSteps } from "./clock-steps.ts";
 import { callTimeOf, linkRetries, markOutages, markTimeouts } from "./policies.ts";
 import {
   callsOf,
@@ -12,6 +13,7 @@ import {
   type Request,
   type Service,
 } from "./requests.ts";
+import { findShedding, type Shedding } from "./shedding.ts";
 
 /** The deepest recursion that the scenario reproduces. */
 const MAX_DEPTH = 8;
@@ -23,9 +25,21 @@ export const isSynchronous = ({ caller, topic }: Request): boolean =>
 export const attemptsByCaller = (service: Service): Map<Service, Request[]> =>
   groupBy(requestsOf(service).filter(isSynchronous), ({ caller }) => caller!.endpoint.service);
 
-export function refineCalls({ services, toleranceUs, notes }: CallGraph): void {
-  const outages = services.flatMap((service) => {
+/** Classifies the calls, adds to the graph's notes, and returns the services that reject requests under load. */
+export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Service, Shedding> {
+  for (const service of services)
     for (const attempts of attemptsByCaller(service).values()) markTimeouts(attempts);
+  const stepped = markClockSteps(services).map(labelOf);
+  if (stepped.length > 0)
+    notes.push(
+      `The clock of ${formatList(stepped)} was set back during the recording, or one instance ID stands for several hosts. Requests whose times are ambiguous do not count toward limits or service times.`,
+    );
+  const shedding = new Map<Service, Shedding>();
+  for (const service of services) {
+    const found = findShedding(service, toleranceUs);
+    if (found !== undefined) shedding.set(service, found);
+  }
+  const outages = services.flatMap((service) => {
     const count = markOutages(requestsOf(service));
     return count === 0 ? [] : `${labelOf(service)} (${pluralize(count, "request")})`;
   });
@@ -55,6 +69,7 @@ export function refineCalls({ services, toleranceUs, notes }: CallGraph): void {
     notes.push(
       `${pluralize(tooDeep, "call")} below recursion depth ${MAX_DEPTH} count as work of their callers.`,
     );
+  return shedding;
 }
 
 /** Describes the calls and messages of which only one end is in the traces. */

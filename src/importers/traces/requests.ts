@@ -1,5 +1,5 @@
 /** Joins spans into trees of requests. A request has its server's view, and its caller's view if it has a caller. */
-import { addToGroup, groupBy, pluralize, pushAll } from "../../base/index.ts";
+import { addToGroup, formatList, groupBy, pluralize, pushAll } from "../../base/index.ts";
 import { ID_PLACEHOLDER, OUTCOMES, type Outcome } from "./conventions.ts";
 import type { Process, SpanKind } from "./span-formats.ts";
 import { COLUMN, NO_PROCESS, RowIndex, type Operation, type SpanTable } from "./span-table.ts";
@@ -8,6 +8,8 @@ export interface Service {
   /** The name in the traces. */
   readonly name: string;
   readonly endpoints: Map<string, Endpoint>;
+  /** Whether the name of an endpoint comes from a URL's path instead of a route. */
+  hasPaths: boolean;
 }
 
 export interface Endpoint {
@@ -45,6 +47,10 @@ export interface Request {
   readonly isOrphan: boolean;
   /** Set if it arrived while most calls to its service were failing, to the way in which they failed. */
   outage: "error" | "timeout" | undefined;
+  /** Whether its service rejected it because too many requests were in flight. */
+  isShed: boolean;
+  /** Whether its server's clock was set back, so that requests from two periods share its times. */
+  isMistimed: boolean;
   /** The next attempt of the same call. */
   retry: Request | undefined;
 }
@@ -146,14 +152,17 @@ class GraphBuilder {
       for (const request of requests)
         if (request.calls.length > 0) request.calls = request.calls.toSorted((a, b) => a.sentUs - b.sentUs);
     const { skewed, batches, orphans } = this.#counts;
+    const withPaths = services.filter(({ hasPaths }) => hasPaths).map(labelOf);
     const notes = [
       orphans > 0 &&
         `The parents of ${pluralize(orphans, "request")} are not in the traces. If most requests of an endpoint have none, they count as load from outside.`,
       skewed > 0 &&
-        `The clocks differ: ${pluralize(skewed, "request")} started before being sent. Only durations are compared across processes, so the results are not affected.`,
+        `The clocks differ: ${pluralize(skewed, "request")} started before being sent. Only durations are compared across processes, so a constant offset has no effect.`,
       batches > 0 &&
         `${pluralize(batches, "consumer span")} handled a batch of messages. Each message is given an equal part of its batch's time.`,
       ...services.flatMap((service) => mergeRareNames(service) ?? []),
+      withPaths.length > 0 &&
+        `The endpoints of ${formatList(withPaths)} are named after URL paths, because their spans have no \`http.route\`. A name can still contain an ID or a user name, so review the names before you share the scenario.`,
     ].filter((note) => note !== false);
     return { services, toleranceUs: this.#toleranceUs(), samplingRates: this.#samplingRates, notes };
   }
@@ -230,7 +239,13 @@ class GraphBuilder {
       parents[row] !== NO_ROW &&
       parents[parents[row]!] === NO_ROW &&
       this.#operationOf(parents[row]!).kind !== "producer";
-    const internal = table.operations.indexOf("", { kind: "internal", words: [], peer: "", address: "" });
+    const internal = table.operations.indexOf("", {
+      kind: "internal",
+      words: [],
+      isPath: false,
+      peer: "",
+      address: "",
+    });
     const polls = new Set<number>();
     for (const [poll, rows] of groupBy([...linked.keys()].filter(isPolled), (row) => parents[row]!)) {
       const isBatch = rows.every((row) => durationOf(row) >= 0.8 * durationOf(poll));
@@ -319,7 +334,7 @@ class GraphBuilder {
   }
 
   #endpointOf(name: string, words: readonly string[]): Endpoint {
-    if (!this.#services.has(name)) this.#services.set(name, { name, endpoints: new Map() });
+    if (!this.#services.has(name)) this.#services.set(name, { name, endpoints: new Map(), hasPaths: false });
     return endpointOf(this.#services.get(name)!, words);
   }
 
@@ -343,9 +358,12 @@ class GraphBuilder {
       topic: undefined,
       isOrphan,
       outage: undefined,
+      isShed: false,
+      isMistimed: false,
       retry: undefined,
     };
     endpoint.requests.push(request);
+    if (source !== "lost") endpoint.service.hasPaths ||= this.#operationOf(row).isPath;
     return request;
   }
 
@@ -447,6 +465,8 @@ class GraphBuilder {
 /** The most values that a word of an endpoint's name can have without counting as an ID, and the fewest that can. */
 const [MAX_WORD_VALUES, MIN_ID_VALUES] = [40, 5];
 const MAX_ENDPOINTS = 60;
+/** In a path, a word with fewer requests counts as an ID if other paths have an ID in its place. */
+const MIN_ROUTE_REQUESTS = 30;
 
 /** Merges the endpoints whose names differ in a word that has many or rare values, as a user name does. */
 function mergeRareNames(service: Service): string | undefined {
@@ -468,6 +488,9 @@ function mergeRareNames(service: Service): string | undefined {
         values.size > MAX_WORD_VALUES || (at > 1 && rare >= MIN_ID_VALUES && 2 * rare >= values.size);
       if (isId)
         for (const endpoint of group) moveRequests(endpoint, () => endpoint.words.with(at, ID_PLACEHOLDER));
+      else if (service.hasPaths && at > 1 && values.has(ID_PLACEHOLDER))
+        for (const endpoint of group.filter(({ requests }) => requests.length < MIN_ROUTE_REQUESTS))
+          moveRequests(endpoint, () => endpoint.words.with(at, ID_PLACEHOLDER));
     }
   }
   const ranked = [...service.endpoints.values()].sort((a, b) => b.requests.length - a.requests.length);

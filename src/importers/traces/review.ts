@@ -1,5 +1,15 @@
 /** Lets a user check an imported system against its traces, and state what the traces do not show. */
-import { asRecord, formatList, formatPercent, formatTime, groupDigits, isRecord } from "../../base/index.ts";
+import {
+  asRecord,
+  formatList,
+  formatPercent,
+  formatTime,
+  formatNumber,
+  groupBy,
+  groupDigits,
+  isRecord,
+  sum,
+} from "../../base/index.ts";
 import {
   formatFlowYaml,
   parsePath,
@@ -54,15 +64,15 @@ export function describeAssumption(
 /** The comparison simulates about this many calls. */
 const COMPARED_CALLS = 100_000;
 
+const comparedSecondsOf = ({ callsPerSecond }: ImportedSystem): number =>
+  Math.min(3_600, Math.max(5, Math.ceil(COMPARED_CALLS / callsPerSecond)));
+
 /** Returns the overrides under which the scenario's latencies are comparable to the recorded ones. */
-export function comparisonSettings({
-  settings,
-  isEvenlySpaced,
-  callsPerSecond,
-}: ImportedSystem): [path: string, value: string][] {
+export function comparisonSettings(system: ImportedSystem): [path: string, value: string][] {
+  const { settings, isEvenlySpaced } = system;
   const groups = isEvenlySpaced ? [...sectionOf(settings, "clients").keys()] : [];
   return [
-    ["run.until", `${Math.min(3_600, Math.max(5, Math.ceil(COMPARED_CALLS / callsPerSecond)))}s`],
+    ["run.until", `${comparedSecondsOf(system)}s`],
     ...groups.map((name): [string, string] => [`clients.${name}.arrivals`, "constant"]),
   ];
 }
@@ -81,12 +91,39 @@ export const LATENCY_COLUMNS = [
 /** With fewer requests, a percentile is too uncertain to judge. */
 const MIN_REQUESTS = { p50: 30, p99: 300 };
 const TOLERANCES = { p50: 0.1, p99: 0.25 };
+/** The fraction of the recorded goodput that a scenario may miss, beyond the sampling error. */
+const MAX_SHORTFALL = 0.05;
 
-/** Returns a row of `LATENCY_COLUMNS` for each endpoint, and a sentence on the fit. */
+/** Returns a sentence if a service completes fewer requests in the simulation than it did in the recording. */
+function describeShortfall(system: ImportedSystem, simulated: readonly EndpointTotals[]): string | undefined {
+  const totals = groupBy(simulated, ({ service }) => service);
+  // The requests of the run's last moments do not end.
+  const latencyS = system.latencies.reduce((most, { p50Us }) => Math.max(most, p50Us), 0) / 1e6;
+  const seconds = Math.max(comparedSecondsOf(system) / 2, comparedSecondsOf(system) - latencyS);
+  const format = (rate: number): string => `${formatNumber(Number(rate.toPrecision(3)))}/s`;
+  const short = [...groupBy(system.latencies, ({ service }) => service)].flatMap(([service, own]) => {
+    const recorded = sum(own.map(({ goodput }) => goodput));
+    const completed =
+      sum((totals.get(service) ?? []).map(({ requests, errors }) => requests - errors)) / seconds;
+    const noise = 3 * Math.sqrt(1 / sum(own.map(({ requests }) => requests)) + 1 / (recorded * seconds));
+    return completed < (1 - MAX_SHORTFALL - noise) * recorded
+      ? `${service} (${format(completed)} instead of ${format(recorded)})`
+      : [];
+  });
+  return short.length === 0
+    ? undefined
+    : `The scenario contradicts the recording, so do not rely on its predictions. It completes fewer requests than the real system did in ${formatList(short)}. A limit is too low, an error rate is too high, or service times include waits.`;
+}
+
+/**
+ * Returns a row of `LATENCY_COLUMNS` for each endpoint, and sentences on the fit. `caution` is for every prediction of
+ * a scenario that does not reproduce its recording.
+ */
 export function compareLatencies(
-  { latencies }: ImportedSystem,
+  system: ImportedSystem,
   simulated: readonly EndpointTotals[],
-): { rows: string[][]; verdict: string } {
+): { rows: string[][]; verdict: string; caution: string | undefined } {
+  const { latencies } = system;
   const totals = new Map(simulated.map((one) => [`${one.service}.${one.endpoint}`, one]));
   const misfits: string[] = [];
   const rows = latencies.map((latency) => {
@@ -104,7 +141,7 @@ export function compareLatencies(
       const error = (1_000 * (ms ?? 0) - measuredUs) / Math.max(1, measuredUs);
       isOff ||= requests >= MIN_REQUESTS[key] && Math.abs(error) > TOLERANCES[key];
       return [
-        formatTime(measuredUs),
+        formatTime(measuredUs) + (requests < MIN_REQUESTS[key] ? "*" : ""),
         ms === undefined
           ? text
           : `${text} (${error < -0.005 ? "−" : "+"}${formatPercent(Math.abs(error), 0)})`,
@@ -126,5 +163,10 @@ export function compareLatencies(
   const verdict = latencies.some(({ requests }) => requests >= MIN_REQUESTS.p50)
     ? `${fit} A good fit at the recorded load does not validate predictions at other loads.`
     : "No endpoint has enough requests to judge the fit.";
-  return { rows, verdict };
+  const footnote = rows.some((row) => row.some((cell) => cell.endsWith("*")))
+    ? " * Too few requests to judge."
+    : "";
+  const misfit = `The scenario does not reproduce the recorded latency or errors of ${formatList(misfits)}, so its predictions are uncertain.`;
+  const caution = describeShortfall(system, simulated) ?? (misfits.length === 0 ? undefined : misfit);
+  return { rows, verdict: verdict + footnote, caution };
 }

@@ -12,8 +12,15 @@ const HEADER = `# Imported from traces. A comment gives the basis of each settin
 /** A list goes on several lines if it is longer than this. */
 const MAX_INLINE_LENGTH = 70;
 
-/** @param effects - The effect of each assumption that has been ranked, by its setting, largest first. */
-export function formatScenario(system: ImportedSystem, effects?: ReadonlyMap<string, string>): string {
+/**
+ * @param effects - The effect of each assumption that has been ranked, by its setting, largest first.
+ * @param caution - A line on how the scenario differs from its recording.
+ */
+export function formatScenario(
+  system: ImportedSystem,
+  effects?: ReadonlyMap<string, string>,
+  caution?: string,
+): string {
   const { title, settings } = system;
   const open = assumptionsOf(system);
   const assumptions = [...new Set([...(effects?.keys() ?? []), ...open.keys()])].flatMap((setting) => {
@@ -24,6 +31,7 @@ export function formatScenario(system: ImportedSystem, effects?: ReadonlyMap<str
   });
   return [
     HEADER,
+    ...(caution === undefined ? [] : [`# As imported: ${caution}`]),
     "lightcone: 2",
     `title: ${formatFlowYaml(title)}`,
     ...linesOf(settings, ""),

@@ -38,6 +38,12 @@ export function findingOf(findings: Findings, key: string): Finding | undefined 
   return found instanceof Map ? undefined : found;
 }
 
+/** Returns findings as the plain value of a setting. */
+export const valueOf = (found: Finding | Findings): unknown =>
+  found instanceof Map
+    ? Object.fromEntries(Array.from(found, ([key, one]) => [key, valueOf(one)]))
+    : found.value;
+
 /** Yields each finding with the path of its setting. */
 export function* settingsOf(findings: Findings, above: readonly string[] = []): Generator<[string, Finding]> {
   for (const [key, one] of findings)

@@ -42,8 +42,21 @@ const recordOf = (value: unknown): Json => (isRecord(value) ? value : {});
 const listOf = (value: unknown): readonly Json[] => (Array.isArray(value) ? value.filter(isRecord) : []);
 const numberOf = (value: unknown): number =>
   typeof value === "number" ? value : Number(textOf(value) || NaN);
-/** Some exporters write the missing parent of a root span as zeros. */
-const idOf = (value: unknown): string => textOf(value).replace(/^0+$/, "");
+
+const BASE64_ID = /^(?:[\w+/-]{11}=|[\w+/-]{22}==)$/;
+
+/**
+ * Returns an ID in lowercase hexadecimal without leading zeros, so that it is the same in every format. Tempo writes
+ * base64, Jaeger can omit zeros, and some exporters write the missing parent of a root span as zeros.
+ */
+function idOf(value: unknown): string {
+  let id = textOf(value);
+  if (id.endsWith("=") && BASE64_ID.test(id))
+    id = Array.from(atob(id.replaceAll("-", "+").replaceAll("_", "/")), (byte) =>
+      byte.charCodeAt(0).toString(16).padStart(2, "0"),
+    ).join("");
+  return (id.startsWith("0") ? id.replace(/^0+/, "") : id).toLowerCase();
+}
 
 /** Returns the span in a record, or undefined if the record has none of the formats. */
 export function readSpan(record: Json): RawSpan | undefined {
@@ -107,10 +120,10 @@ function readOtlpSpan(span: Json): RawSpan {
   const startUs = nanosecondsToUs(span["startTimeUnixNano"]);
   const attributes = attributesOf(span["attributes"]);
   return {
-    traceId: textOf(span["traceId"]),
-    id: textOf(span["spanId"]),
+    traceId: idOf(span["traceId"]),
+    id: idOf(span["spanId"]),
     parentId: idOf(span["parentSpanId"]),
-    links: listOf(span["links"]).map(({ traceId, spanId }) => [textOf(traceId), textOf(spanId)]),
+    links: listOf(span["links"]).map(({ traceId, spanId }) => [idOf(traceId), idOf(spanId)]),
     name: textOf(span["name"]),
     // The OpenTracing shim keeps the kind and the error as attributes.
     kind: kindOf(attributes.get("span.kind") ?? span["kind"]),
@@ -124,17 +137,17 @@ function readOtlpSpan(span: Json): RawSpan {
 
 function readJaegerSpan(span: Json): RawSpan {
   const attributes = attributesOf(span["tags"]);
-  const traceId = textOf(span["traceID"]);
+  const traceId = idOf(span["traceID"]);
   const references = listOf(span["references"]);
-  const own = references.filter(({ traceID }) => traceID === traceId);
+  const own = references.filter(({ traceID }) => idOf(traceID) === traceId);
   const parent = own.find(({ refType }) => refType === "CHILD_OF") ?? own[0];
   return {
     traceId,
-    id: textOf(span["spanID"]),
+    id: idOf(span["spanID"]),
     parentId: idOf(parent?.["spanID"] ?? span["parentSpanID"]),
     links: references
       .filter((one) => one !== parent)
-      .map(({ traceID, spanID }) => [textOf(traceID), textOf(spanID)]),
+      .map(({ traceID, spanID }) => [idOf(traceID), idOf(spanID)]),
     name: textOf(span["operationName"]),
     kind: kindOf(attributes.get("span.kind")),
     startUs: numberOf(span["startTime"]),
@@ -154,8 +167,8 @@ function readZipkinSpan(span: Json): RawSpan {
   if (peer !== "") attributes.set("peer.service", peer);
   const service = textOf(serviceName);
   return {
-    traceId: textOf(span["traceId"]),
-    id: textOf(span["id"]),
+    traceId: idOf(span["traceId"]),
+    id: idOf(span["id"]),
     parentId: idOf(span["parentId"]),
     links: [],
     name: textOf(span["name"]),

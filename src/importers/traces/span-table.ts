@@ -3,6 +3,7 @@ import { Gunzip } from "fflate";
 import { addToGroup, createDigest, isRecord, mixString, pluralize } from "../../base/index.ts";
 import {
   addressOf,
+  isPath,
   operationOf,
   outcomeOf,
   OUTCOMES,
@@ -17,6 +18,8 @@ import { readProcess, readSpan, type Process, type RawSpan, type SpanKind } from
 export interface Operation {
   readonly kind: SpanKind;
   readonly words: readonly string[];
+  /** Whether the words come from a URL's path instead of a route. */
+  readonly isPath: boolean;
   readonly peer: string;
   readonly address: string;
 }
@@ -102,11 +105,18 @@ export class SpanTable {
 
   #operationIndexOf(span: RawSpan): number {
     const [name, peer, address] = [operationOf(span), peerOf(span), addressOf(span)];
-    const prefix = `${span.kind}\n${peer}\n${address}\n`;
+    const hasPath = isPath(span, name);
+    const prefix = `${span.kind} ${hasPath}\n${peer}\n${address}\n`;
     let index = this.#operationCache.get(prefix + name);
     if (index === undefined) {
-      const words = wordsOf(name);
-      index = this.operations.indexOf(prefix + words.join(" "), { kind: span.kind, words, peer, address });
+      const words = wordsOf(name, hasPath);
+      index = this.operations.indexOf(prefix + words.join(" "), {
+        kind: span.kind,
+        words,
+        isPath: hasPath,
+        peer,
+        address,
+      });
       if (this.#operationCache.size === MAX_CACHED_NAMES) this.#operationCache.clear();
       this.#operationCache.set(prefix + name, index);
     }

@@ -10,10 +10,17 @@ import {
 import { peakOverlap } from "./concurrency-limit.ts";
 import { fitDistribution } from "./distribution.ts";
 import { lastAttemptOf, sortedOf } from "./policies.ts";
+import { leadEndOf } from "./queueing.ts";
 import type { Endpoint, Request } from "./requests.ts";
 
 /** A step in the scenario format. */
 export type Step = string | Readonly<Record<string, unknown>>;
+
+export interface Target {
+  readonly call: string;
+  readonly pool?: string;
+  readonly policy?: unknown;
+}
 
 export interface StepContext {
   readonly toleranceUs: number;
@@ -21,8 +28,10 @@ export interface StepContext {
   readonly loss: number;
   /** The calls that waited for an unknown time before they started. */
   readonly delayed: ReadonlySet<Request>;
-  /** Returns the `call` of a step, and its `pool` if it has one. */
-  readonly targetOf: (call: Request) => { readonly call: string; readonly pool?: string };
+  /** The modifier of the work before a request's first call, if that work holds a lock or a pool. */
+  readonly held: Readonly<Record<string, string>> | undefined;
+  /** Returns the `call` of a step, and its `pool` and its own `policy` if it has them. */
+  readonly targetOf: (call: Request) => Target;
 }
 
 /** The calls to one target that are in the same place in an endpoint. */
@@ -31,6 +40,8 @@ interface Group {
   /** For each request that has the group, the number of its calls and the most that were in flight together. */
   readonly counts: number[];
   readonly peaks: number[];
+  /** The requests in which one of its calls failed. */
+  readonly failedIn: Request[];
   /** The work between consecutive calls. */
   readonly gapsUs: number[];
   /** For each other group, how many requests have both, how many have this one first, and in how many they overlap. */
@@ -58,6 +69,9 @@ const MIN_OVERLAP = 0.15;
 /** Work below this fraction of an endpoint's time gets no step of its own. */
 const MIN_WORK = 0.02;
 
+/** Fewer requests do not show that a call depends on another. */
+const MIN_FALLBACKS = 5;
+
 /** The time at which the caller continues. It does not wait for an asynchronous call. */
 const doneAt = (call: Request): number =>
   call.topic === undefined
@@ -70,12 +84,26 @@ const hasFailedCall = ({ calls }: Request): boolean =>
 const toProbability = (fraction: number): string =>
   formatPercent(Number(fraction.toPrecision(fraction > 0.9 ? 3 : 2)), 6);
 
-/** Returns the steps of an endpoint, and the number of requests that they were measured from. */
-export function inferSteps({ requests }: Endpoint, context: StepContext): { steps: Step[]; samples: number } {
+export interface InferredSteps {
+  readonly steps: Step[];
+  /** The number of requests that they were measured from. */
+  readonly samples: number;
+  /** Phrases on what the steps do not reproduce. */
+  readonly caveats: readonly string[];
+}
+
+export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSteps {
   const orElse = (some: Request[], all: Request[]): Request[] => (some.length > 0 ? some : all);
+  const requests = orElse(
+    endpoint.requests.filter(({ isShed }) => !isShed),
+    endpoint.requests,
+  );
   const timed = orElse(
-    requests.filter(({ source }) => source !== "lost"),
-    requests,
+    requests.filter(({ source, isMistimed }) => source !== "lost" && !isMistimed),
+    orElse(
+      requests.filter(({ source }) => source !== "lost"),
+      requests,
+    ),
   );
   const calm = orElse(
     timed.filter(({ outage }) => outage === undefined),
@@ -95,7 +123,12 @@ export function inferSteps({ requests }: Endpoint, context: StepContext): { step
   const errorRate = failed.length === 0 ? undefined : toProbability(failed.length / tried.length);
   if (timed.every(({ calls }) => calls.length === 0)) {
     const censored = finished === calm ? [] : calm.filter(({ outcome }) => outcome === "timeout");
-    return { steps: leafSteps(finished, censored.map(workOf), errorRate), samples: finished.length };
+    const steps = leafSteps(finished, censored.map(workOf), errorRate);
+    return {
+      steps: steps.with(-1, { ...steps.at(-1)!, ...context.held }),
+      samples: finished.length,
+      caveats: [],
+    };
   }
   const complete = orElse(
     finished.filter(({ hasFailed }) => !hasFailed),
@@ -103,19 +136,24 @@ export function inferSteps({ requests }: Endpoint, context: StepContext): { step
   );
   const stride = Math.ceil(complete.length / MAX_SAMPLES);
   const samples = complete.filter((_, at) => at % stride === 0);
-  const steps = new StepBuilder(samples, requests, context).build();
+  const builder = new StepBuilder(samples, requests, context);
+  const steps = builder.build();
+  if (context.held !== undefined) {
+    const heldUs = samples.map((request) => Math.max(0, leadEndOf(request) - beginOf(request)));
+    steps.unshift({ serviceTime: fitDistribution(heldUs), ...context.held });
+  }
   if (errorRate !== undefined) {
     const failsFirst = 2 * failed.filter(({ calls }) => calls.length === 0).length > failed.length;
     steps.splice(failsFirst ? 0 : steps.length, 0, { errorRate });
   }
-  return { steps, samples: samples.length };
+  return { steps, samples: samples.length, caveats: [...builder.caveats] };
 }
 
 function leafSteps(
   finished: readonly Request[],
   censoredUs: readonly number[],
   errorRate: string | undefined,
-): Step[] {
+): Exclude<Step, string>[] {
   const [good, bad] = [false, true].map((hasFailed) =>
     finished.filter((one) => one.hasFailed === hasFailed).map(workOf),
   ) as [number[], number[]];
@@ -135,12 +173,15 @@ function leafSteps(
 }
 
 class StepBuilder {
+  readonly caveats = new Set<string>();
   readonly #samples: readonly Request[];
   readonly #all: readonly Request[];
   readonly #context: StepContext;
   readonly #minWorkUs: number;
   /** The mean work per request that has no step of its own. */
   #leftoverUs = 0;
+  /** The stage that runs only if the one before it has failed, by that one. */
+  readonly #fallbacks = new Map<Stage, Stage>();
 
   constructor(samples: readonly Request[], all: readonly Request[], context: StepContext) {
     this.#samples = samples;
@@ -152,11 +193,14 @@ class StepBuilder {
   build(): Step[] {
     const grouped = this.#groupCalls();
     for (const calls of grouped) this.#compare(calls);
-    const stages = sequenceOf([...new Set(grouped.flatMap((calls) => [...calls.keys()]))]);
+    const groups = [...new Set(grouped.flatMap((calls) => [...calls.keys()]))];
+    const stages = sequenceOf(groups);
     const tailsUs = this.#samples.map((request, at) => {
       this.#measureLoops(request, grouped[at]!);
-      return Math.max(0, request.endUs - this.#measure(stages, grouped[at]!, beginOf(request)));
+      const fromUs = this.#context.held === undefined ? beginOf(request) : leadEndOf(request);
+      return Math.max(0, request.endUs - this.#measure(stages, grouped[at]!, fromUs));
     });
+    this.#findDependencies(groups, stages, grouped);
     const stepsOf = (): Step[] => [...this.#stepsOf(stages, true), ...this.#work(tailsUs, 1, true)];
     const steps = stepsOf();
     const leftoverUs = this.#leftoverUs;
@@ -199,7 +243,14 @@ class StepBuilder {
       for (const { call, target, place } of calls) {
         const key = inLoops.has(target) ? target : `${target} ${place}`;
         if (!groups.has(key))
-          groups.set(key, { example: call, counts: [], peaks: [], gapsUs: [], pairs: new Map() });
+          groups.set(key, {
+            example: call,
+            counts: [],
+            peaks: [],
+            failedIn: [],
+            gapsUs: [],
+            pairs: new Map(),
+          });
         addToGroup(own, groups.get(key)!, call);
       }
       return own;
@@ -228,6 +279,8 @@ class StepBuilder {
   #measureLoops(request: Request, calls: Calls): void {
     for (const [group, own] of calls) {
       group.counts.push(own.length);
+      if (own.some((call) => call.topic === undefined && lastAttemptOf(call).outcome !== "ok"))
+        group.failedIn.push(request);
       group.peaks.push(
         peakOverlap(
           own.map(({ sentUs }) => sentUs),
@@ -264,6 +317,46 @@ class StepBuilder {
     return fromUs;
   }
 
+  /** Finds fallbacks. Other calls that depend on each other are a caveat, because steps draw their probabilities independently. */
+  #findDependencies(groups: readonly Group[], stages: readonly Stage[], grouped: readonly Calls[]): void {
+    const total = this.#samples.length;
+    const optional = new Set(groups.filter(({ counts }) => counts.length < (1 - this.#context.loss) * total));
+    if (optional.size === 0) return;
+    const callsOf = new Map(this.#samples.map((request, at) => [request, grouped[at]!]));
+    const afterFailureOf = (failing: Group, group: Group): number =>
+      failing.failedIn.filter((request) => callsOf.get(request)!.has(group)).length;
+    for (const [at, stage] of stages.entries()) {
+      const before = stages[at - 1];
+      if (before === undefined || this.#fallbacks.get(stages[at - 2]!) === before) continue;
+      const [[failing], [group]] = [before.groups, stage.groups] as [[Group], [Group]];
+      const both = afterFailureOf(failing, group);
+      if (
+        before.groups.length + stage.groups.length === 2 &&
+        failing.counts.every((count) => count === 1) &&
+        both >= Math.max(MIN_FALLBACKS, 0.95 * failing.failedIn.length, 0.95 * group.counts.length) &&
+        optional.delete(group)
+      )
+        this.#fallbacks.set(before, stage);
+    }
+    // This is the test of a 2 × 2 table, and its correlation coefficient.
+    const areRelated = (one: number, other: number, both: number): boolean => {
+      const correlation =
+        (total * both - one * other) / Math.sqrt(one * other * (total - one) * (total - other));
+      return (
+        Math.min(one, other) >= MIN_FALLBACKS && Math.abs(correlation) > Math.max(0.3, 5 / Math.sqrt(total))
+      );
+    };
+    for (const group of optional)
+      for (const other of groups)
+        if (
+          other !== group &&
+          ((optional.has(other) &&
+            areRelated(group.counts.length, other.counts.length, group.pairs.get(other)?.both ?? 0)) ||
+            areRelated(group.counts.length, other.failedIn.length, afterFailureOf(other, group)))
+        )
+          this.caveats.add("calls that depend on each other are drawn independently");
+  }
+
   /** Returns a step for work that a request does `times` times on average, or none if it is too little. */
   #work(samplesUs: readonly number[], times: number, isSerial: boolean): { serviceTime: string }[] {
     const meanUs = times * mean(samplesUs);
@@ -273,12 +366,14 @@ class StepBuilder {
   }
 
   #stepsOf(stages: readonly Stage[], isSerial: boolean): Step[] {
-    return stages.flatMap(({ groups, branches, leadsUs, count }): Step[] => {
+    return stages.flatMap((stage, at): Step[] => {
+      if (this.#fallbacks.has(stages[at - 1]!)) return [];
+      const { groups, branches, leadsUs, count } = stage;
       const share = count / this.#samples.length;
       const modifier = share >= 1 - this.#context.loss ? undefined : { probability: toProbability(share) };
       const lead = this.#work(leadsUs, share, isSerial);
       if (branches.length === 0) {
-        const steps = [...lead, this.#callStep(groups[0]!, isSerial)];
+        const steps = [...lead, this.#callStep(groups[0]!, isSerial, this.#fallbacks.get(stage))];
         return modifier === undefined ? steps : [wrap(modifier, steps)];
       }
       const parallel = branches
@@ -288,8 +383,16 @@ class StepBuilder {
     });
   }
 
-  #callStep({ example, counts, peaks, gapsUs }: Group, isSerial: boolean): Step {
+  #callStep({ example, counts, peaks, gapsUs }: Group, isSerial: boolean, fallback?: Stage): Step {
     const target = this.#context.targetOf(example);
+    if (target.policy !== undefined)
+      this.caveats.add(
+        "a call with a stricter timeout or fewer attempts copies the rest of its policy from other calls",
+      );
+    if (fallback !== undefined) {
+      const work = this.#work(fallback.leadsUs, fallback.count / this.#samples.length, isSerial);
+      return { ...target, fallback: [...work, this.#callStep(fallback.groups[0]!, isSerial)] };
+    }
     const failures = this.#all
       .filter(({ calls }) =>
         calls.some(
@@ -303,9 +406,9 @@ class StepBuilder {
     const isOptional = 2 * failures.filter(({ hasFailed }) => !hasFailed).length > failures.length;
     const call = isOptional
       ? { ...target, optional: true }
-      : target.pool === undefined
+      : Object.keys(target).length === 1
         ? target.call
-        : target;
+        : { ...target };
     const meanCount = mean(counts);
     const isConstant =
       Math.abs(meanCount - Math.round(meanCount)) <= 0.01 * meanCount &&
@@ -325,6 +428,7 @@ class StepBuilder {
     // Every request that has the loop makes at least one call.
     if (concurrency === 1 && repeat === 2)
       return { steps: [call, wrap({ probability: toProbability(meanCount - 1) }, body)] };
+    this.caveats.add("the number of calls varies, as with paging or hedging, and only its mean is kept");
     return { ...loop, steps: wrap({ probability: toProbability(meanCount / repeat) }, body) };
   }
 }

@@ -100,7 +100,7 @@ describe("formats", () => {
       expect(at("services.web.endpoints")).toEqual({ "get-home": [{ serviceTime: "10ms" }, "db"] });
       expect(at("services.db.endpoints")).toEqual({ query: { serviceTime: "20ms" } });
       expect(at("network.links")).toEqual([{ between: ["web", "db"], latency: "1ms" }]);
-      expect(notes).toBe("");
+      expect(notes).toMatch(/^The endpoints of web are named after URL paths.*$/);
     }
   });
 
@@ -111,6 +111,20 @@ describe("formats", () => {
   ])("reads the Zipkin tags %j as an error rate of %s", async (tags, errorRate) => {
     const { at } = await imported([JSON.stringify([{ ...zipkinSpans[0], tags }])]);
     expect(at("services.web.endpoints.get-home.errorRate")).toBe(errorRate);
+  });
+
+  it("drops the spans that another file has with base64 IDs, or without leading zeros", async () => {
+    const withIds = (text: string, write: (hex: string) => string): string =>
+      text.replaceAll(
+        /"(f0|a1|b2|c3)"/g,
+        (_, id: string) => `"${write(id.padStart(id === "f0" ? 32 : 16, "0"))}"`,
+      );
+    const { notes } = await imported([
+      withIds(FILES.OTLP, (hex) => hex.toUpperCase()),
+      withIds(FILES.Tempo, (hex) => Buffer.from(hex, "hex").toString("base64")),
+      FILES.Jaeger,
+    ]);
+    expect(notes).toContain("Dropped 6 spans with the ID of an earlier span.");
   });
 
   it("joins a trace whose spans are in several files", async () => {
@@ -230,6 +244,26 @@ describe("names", () => {
   ])("removes %s from endpoints", async (_, nameOf, expected) => {
     const { at } = await importedSpans(traces(60, 1, (time, index) => request(time, nameOf(index))));
     expect(Object.keys(at("services.web.endpoints") as object)).toEqual([expected]);
+  });
+
+  it("removes keys and rare siblings of IDs from paths, but not from routes", async () => {
+    const paths = ["/keys/sk_live_abcDEFghiJKL", "/users/17", "/users/bob.smith"];
+    const spans = traces(12, 1, (time, index) => request(time, `GET ${paths[index % 3]}`));
+    const { at } = await importedSpans(spans);
+    expect(Object.keys(at("services.web.endpoints") as object).sort()).toEqual([
+      "get-keys-id",
+      "get-users-id",
+    ]);
+    const routed = await importedSpans(
+      spans.map((span, index) => ({
+        ...span,
+        attributes: { "http.route": index % 2 === 0 ? "/v/users/{id}" : "/v/users/me" },
+      })),
+    );
+    expect([Object.keys(routed.at("services.web.endpoints") as object).length, routed.notes]).toEqual([
+      2,
+      "",
+    ]);
   });
 
   it("keeps IDs, addresses and payloads out of the scenario", async () => {

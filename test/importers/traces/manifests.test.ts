@@ -25,6 +25,28 @@ const TO_REVIEWS = "route: [{ destination: { host: reviews.shop.svc.cluster.loca
 const POLICY = "services.web.policies.reviews-shop";
 
 describe("a Deployment", () => {
+  const inNamespace = (namespace: string, replicas: number): string =>
+    deployment(`reviews, namespace: ${namespace}`, `replicas: ${replicas}`);
+
+  it.each([
+    [
+      "in the traced namespace counts alone",
+      inNamespace("shop", 3) + inNamespace("staging", 2),
+      3,
+      "staging/reviews",
+    ],
+    [
+      "in each of two other namespaces is ignored",
+      inNamespace("prod", 3) + inNamespace("staging", 2),
+      undefined,
+      "several namespaces",
+    ],
+    ["that is repeated counts once", inNamespace("shop", 2) + inNamespace("shop", 3), 3, "the same name"],
+  ])("%s", async (_, manifests, replicas, note) => {
+    const { at, notes } = await imported([CALM, manifests]);
+    expect([at("services.reviews-shop.replicas"), notes]).toEqual([replicas, expect.stringContaining(note)]);
+  });
+
   it("gives the replicas of all versions, and the probes of the main container", async () => {
     const probes =
       "readinessProbe: { periodSeconds: 5, failureThreshold: 2 }, livenessProbe: { initialDelaySeconds: 15 }, resources: { limits: { memory: 1Gi } }";

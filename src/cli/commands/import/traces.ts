@@ -50,19 +50,23 @@ export async function importSystem(files: readonly string[], flags: TraceFlags):
   print(system.summary, ...system.notes.map((note) => `  ! ${note}`));
   valueOf(parse(system, "the imported scenario"));
   for (const [setting, text] of flags.set) system = valueOf(answer(system, setting, text, "--set"));
-  let ranking = flags.rank ? await rank(system, flags) : undefined;
-  if (flags.rank && ranking === undefined) return undefined;
-  if (ranking !== undefined && flags.input && process.stdin.isTTY) {
-    const answered = await ask(system, ranking);
-    ranking = answered === system ? ranking : answered && (await rank(answered, flags));
-    if (answered === undefined || ranking === undefined) return undefined;
-    system = answered;
-  }
-  const fit = await compare(system, flags);
+  let fit = await compare(system, flags);
   if (fit === undefined) return undefined;
-  print("", "Measured and simulated latency at the recorded load", ...fit.map((line) => `  ${line}`));
-  if (ranking !== undefined) print(...formatRanking(system, ranking, flags.out ?? "FILE"));
-  return formatScenario(system, ranking?.effects);
+  print(...fit.lines);
+  if (!flags.rank) return formatScenario(system, undefined, fit.caution);
+  print("", "Ranking the assumptions, which can take minutes. --no-rank skips this.");
+  let ranking = await rank(system, flags);
+  const answered = ranking && (flags.input && process.stdin.isTTY ? await ask(system, ranking) : system);
+  if (answered === undefined) return undefined;
+  if (answered !== system) {
+    fit = await compare(answered, flags);
+    if (fit === undefined) return undefined;
+    print(...fit.lines);
+    ranking = await rank(answered, flags);
+  }
+  if (ranking === undefined) return undefined;
+  print(...formatRanking(answered, ranking, flags.out ?? "FILE", fit.caution));
+  return formatScenario(answered, ranking.effects, fit.caution);
 }
 
 function valueOf<T>(result: Result<T, readonly InputError[]>): T {
@@ -150,23 +154,34 @@ function ask(system: ImportedSystem, ranking: RankedAssumptions): Promise<Import
   });
 }
 
-async function compare(system: ImportedSystem, flags: ExecutorFlags): Promise<string[] | undefined> {
+async function compare(
+  system: ImportedSystem,
+  flags: ExecutorFlags,
+): Promise<{ lines: string[]; caution: string | undefined } | undefined> {
   let result: RunResult | undefined;
   const job = { set: comparisonSettings(system), seed: "1", recordsCalls: true };
   const outcome = await executeExperiment(fixedExperiment([[job]]), variantJobs(sourceOf(system)), flags, {
     onResults: ([first]) => (result = first),
   });
   if (!isComplete(outcome)) return undefined;
-  const { rows, verdict } = compareLatencies(system, result!.endpoints ?? []);
+  const { rows, verdict, caution } = compareLatencies(system, result!.endpoints ?? []);
   const omitted = rows.length - MAX_ROWS;
-  return [
+  const lines = [
     ...formatTable([LATENCY_COLUMNS, ...rows.slice(0, MAX_ROWS)]),
     ...(omitted > 0 ? [`… and ${omitted} more`] : []),
     verdict,
+    ...(caution === undefined ? [] : [`! ${caution}`]),
   ];
+  const title = "Measured and simulated latency at the recorded load";
+  return { lines: ["", title, ...lines.map((line) => `  ${line}`)], caution };
 }
 
-function formatRanking(system: ImportedSystem, ranking: RankedAssumptions, file: string): string[] {
+function formatRanking(
+  system: ImportedSystem,
+  ranking: RankedAssumptions,
+  file: string,
+  caution: string | undefined,
+): string[] {
   const important = ranking.important.flatMap(([setting, effect]) => describe(system, setting, effect));
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
@@ -176,6 +191,7 @@ function formatRanking(system: ImportedSystem, ranking: RankedAssumptions, file:
     `lightcone threshold ${shellQuote(file)} --set ${shellQuote(`faults=${search.faults}`)} --vary ${search.vary} --condition recovered`;
   return [
     ...section("Predictions", [
+      ...(caution === undefined ? [] : [`! ${caution}`]),
       ...ranking.predictions,
       ...(command === undefined ? [] : [`For a precise threshold: ${command}`]),
     ]),

@@ -123,7 +123,7 @@ function Imported({ read }: { readonly read: ImportedSystem }): ReactNode {
   const [system, setSystem] = useState(read);
   const review = useReview(system);
   const { fit, progress, ranking } = review.results;
-  const text = formatScenario(system, ranking?.effects);
+  const text = formatScenario(system, ranking?.effects, fit?.caution);
   const important = ranking?.important ?? [];
   return (
     <>
@@ -131,6 +131,11 @@ function Imported({ read }: { readonly read: ImportedSystem }): ReactNode {
         <div aria-live="polite">
           <h2>{ranking?.predictions[0] ?? "Simulating the assumptions…"}</h2>
           <p className="second">{ranking?.predictions.slice(1).join(" ")}</p>
+          {fit?.caution !== undefined && (
+            <p>
+              <strong>{fit.caution}</strong>
+            </p>
+          )}
         </div>
         {ranking === undefined && (
           <ExperimentProgress

@@ -1,0 +1,73 @@
+/** Finds clocks that were set back during a recording, which makes requests seem to overlap that did not. */
+import { groupBy } from "../../base/index.ts";
+import { requestsOf, type Request, type Service } from "./requests.ts";
+
+/** Offsets between two clocks count as equal within this time. */
+const MIN_STEP_US = 100_000;
+/** Fewer calls with an offset of their own are outliers. */
+const MIN_CALLS = 10;
+
+type Period = readonly [fromUs: number, toUs: number];
+
+/** Sets `isMistimed`, and returns the services that have such requests. */
+export function markClockSteps(services: readonly Service[]): Service[] {
+  const repeated = new Map<number, Period[]>();
+  const addRepeats = (
+    instance: number,
+    epochs: readonly Request[][],
+    timeOf: (call: Request) => number,
+  ): void => {
+    const periods = epochs
+      .map((calls) => calls.map(timeOf).sort((a, b) => a - b))
+      .map((times): Period => [times[0]!, times.at(-1)!])
+      .sort(([a], [b]) => a - b);
+    let latestUs = -Infinity;
+    for (const [fromUs, toUs] of periods) {
+      if (latestUs - fromUs > MIN_STEP_US)
+        repeated.set(instance, [...(repeated.get(instance) ?? []), [fromUs, Math.min(toUs, latestUs)]]);
+      latestUs = Math.max(latestUs, toUs);
+    }
+  };
+  for (const service of services) {
+    const calls = requestsOf(service).filter(
+      ({ source, hasClientSpan, topic, outcome }) =>
+        source === "server" && hasClientSpan && topic === undefined && outcome === "ok",
+    );
+    for (const [server, received] of groupBy(calls, ({ instance }) => instance))
+      for (const [client, own] of groupBy(received, ({ caller }) => caller!.instance)) {
+        // The clock that was set back is the one on which the calls with different offsets have the same times.
+        const epochs = splitByOffset(own);
+        if (epochs.length < 2) continue;
+        addRepeats(server, epochs, ({ startUs }) => startUs);
+        addRepeats(client, epochs, ({ sentUs }) => sentUs);
+      }
+  }
+  if (repeated.size === 0) return [];
+  return services.filter((service) => {
+    const requests = requestsOf(service);
+    for (const request of requests) {
+      const { instance, startUs, endUs, caller } = request;
+      request.isMistimed = (
+        repeated.get(instance < 0 ? (caller?.instance ?? instance) : instance) ?? []
+      ).some(([fromUs, toUs]) => endUs >= fromUs && startUs <= toUs);
+    }
+    return requests.some(({ isMistimed }) => isMistimed);
+  });
+}
+
+/**
+ * Groups the calls between two processes by the offset of their clocks. A server span lies within its client span, so
+ * the offset is between the difference of their starts and that of their ends (Cristian 1989).
+ */
+function splitByOffset(calls: readonly Request[]): Request[][] {
+  const highOf = (call: Request): number =>
+    Math.max(call.startUs - call.sentUs, call.endUs - call.receivedUs);
+  const lowOf = (call: Request): number => Math.min(call.startUs - call.sentUs, call.endUs - call.receivedUs);
+  const leastUs = calls.reduce((least, call) => Math.min(least, highOf(call)), Infinity);
+  if (calls.every((call) => lowOf(call) <= leastUs + MIN_STEP_US)) return [];
+  const epochs: Request[][] = [];
+  for (const call of calls.toSorted((a, b) => highOf(a) - highOf(b)))
+    if (epochs.length === 0 || lowOf(call) > highOf(epochs.at(-1)![0]!) + MIN_STEP_US) epochs.push([call]);
+    else epochs.at(-1)!.push(call);
+  return epochs.filter(({ length }) => length >= MIN_CALLS);
+}
