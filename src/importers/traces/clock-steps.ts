@@ -9,6 +9,12 @@ const MIN_CALLS = 10;
 
 type Period = readonly [fromUs: number, toUs: number];
 
+const isTimed = ({ source, hasClientSpan, topic, outcome }: Request): boolean =>
+  source === "server" && hasClientSpan && topic === undefined && outcome === "ok";
+/** A server span lies within its client span, so the offset of its clock is between these bounds (Cristian 1989). */
+const lowOf = (call: Request): number => Math.min(call.startUs - call.sentUs, call.endUs - call.receivedUs);
+const highOf = (call: Request): number => Math.max(call.startUs - call.sentUs, call.endUs - call.receivedUs);
+
 /** Sets `isMistimed`, and returns the services that have such requests. */
 export function markClockSteps(services: readonly Service[]): Service[] {
   const repeated = new Map<number, Period[]>();
@@ -29,10 +35,13 @@ export function markClockSteps(services: readonly Service[]): Service[] {
     }
   };
   for (const service of services) {
-    const calls = requestsOf(service).filter(
-      ({ source, hasClientSpan, topic, outcome }) =>
-        source === "server" && hasClientSpan && topic === undefined && outcome === "ok",
-    );
+    const all = requestsOf(service);
+    // Most clocks agree.
+    if (
+      !all.some((call) => isTimed(call) && (lowOf(call) > MIN_STEP_US / 2 || highOf(call) < -MIN_STEP_US / 2))
+    )
+      continue;
+    const calls = all.filter(isTimed);
     for (const [server, received] of groupBy(calls, ({ instance }) => instance))
       for (const [client, own] of groupBy(received, ({ caller }) => caller!.instance)) {
         // The clock that was set back is the one on which the calls with different offsets have the same times.
@@ -55,16 +64,8 @@ export function markClockSteps(services: readonly Service[]): Service[] {
   });
 }
 
-/**
- * Groups the calls between two processes by the offset of their clocks. A server span lies within its client span, so
- * the offset is between the difference of their starts and that of their ends (Cristian 1989).
- */
+/** Groups the calls between two processes by the offset of their clocks. */
 function splitByOffset(calls: readonly Request[]): Request[][] {
-  const highOf = (call: Request): number =>
-    Math.max(call.startUs - call.sentUs, call.endUs - call.receivedUs);
-  const lowOf = (call: Request): number => Math.min(call.startUs - call.sentUs, call.endUs - call.receivedUs);
-  const leastUs = calls.reduce((least, call) => Math.min(least, highOf(call)), Infinity);
-  if (calls.every((call) => lowOf(call) <= leastUs + MIN_STEP_US)) return [];
   const epochs: Request[][] = [];
   for (const call of calls.toSorted((a, b) => highOf(a) - highOf(b)))
     if (epochs.length === 0 || lowOf(call) > highOf(epochs.at(-1)![0]!) + MIN_STEP_US) epochs.push([call]);

@@ -6,7 +6,7 @@
  * makes no request act before it begins, and it leaves the least variance when the waits are subtracted. The same
  * holds for a LIFO queue, in which each end gives a slot to the latest arrival that waits.
  */
-import { addValue, createMoments, popFromHeap, pushOnHeap, type Moments } from "../../base/index.ts";
+import { addValue, createMoments, popFromHeap, pushOnHeap, sum, type Moments } from "../../base/index.ts";
 
 /** The requests at one replica or pool, as columns in order of arrival. */
 export interface Visits {
@@ -40,7 +40,7 @@ interface Fit {
   /** The least-squares slope of the elapsed time on the wait, and its standard error. */
   readonly slope: number;
   readonly slopeError: number;
-  /** The fraction of the elapsed time that the slope attributes to the waits. */
+  /** The fraction of the elapsed time that the slope attributes to the waits. A short part of a visit counts for less. */
   readonly share: number;
   /** The sum of squared residuals without the waits, in units of each class's variance. */
   readonly residual: number;
@@ -59,6 +59,8 @@ const MAX_DRIFT = 0.15;
 const JITTER_US = 2_000;
 /** The fraction of the elapsed time that must depend on the visits in flight to count as contention. */
 const MIN_CONTENTION = 0.1;
+/** The least fraction of a visit that contention is compared with. */
+const MIN_PART = 0.2;
 
 const isEarlier = (a: number, b: number): boolean => a < b;
 
@@ -95,20 +97,26 @@ export function overlapsOf(
   startsUs: ArrayLike<number>,
   endsUs: ArrayLike<number>,
   toleranceUs: number,
-): number[] {
+): Int32Array {
   const ends: number[] = [];
-  const counts: number[] = [];
+  const counts = new Int32Array(startsUs.length);
   for (let at = 0; at < startsUs.length; at++) {
     while (ends.length > 0 && ends[0]! <= startsUs[at]! + toleranceUs) popFromHeap(ends, isEarlier);
-    counts.push(ends.length);
+    counts[at] = ends.length;
     pushOnHeap(ends, endsUs[at]!, isEarlier);
   }
   return counts;
 }
 
 /** Returns the largest number of intervals that overlap by more than a tolerance. They must be in order of their start. */
-export const peakOverlap = (...intervals: Parameters<typeof overlapsOf>): number =>
-  overlapsOf(...intervals).reduce((peak, count) => Math.max(peak, count + 1), 0);
+export function peakOverlap(
+  startsUs: ArrayLike<number>,
+  endsUs: ArrayLike<number>,
+  toleranceUs: number,
+): number {
+  if (startsUs.length <= 1) return startsUs.length;
+  return overlapsOf(startsUs, endsUs, toleranceUs).reduce((peak, count) => Math.max(peak, count + 1), 0);
+}
 
 function fitOf(
   replicas: readonly Visits[],
@@ -134,7 +142,7 @@ function fitOf(
       addValue(moments.elapsed, elapsedUs);
       addValue(moments.work, elapsedUs - waitUs);
       totalWaitUs += waitUs;
-      totalUs += elapsedUs;
+      totalUs += Math.max(elapsedUs, MIN_PART * (visits.endsUs[at]! - visits.arrivalsUs[at]!));
       if (waitUs > toleranceUs) waited++;
       if (waitUs > elapsedUs + toleranceUs) violations++;
     }
@@ -155,26 +163,30 @@ function fitOf(
 /**
  * Returns the variation that the work of consecutive visits has in common, as a fraction of the mean work: the root of
  * its autocovariance, less the sampling error. Work is independent, but waits that are left in it are not.
+ *
+ * @param worksUs - In order of arrival. NaN if it is not known.
+ * @param classOf - Returns the class of a visit, if there are several.
  */
-function driftOf(replicas: readonly Visits[], waitsUs: readonly Float64Array[], toleranceUs: number): number {
-  const classes = new Map<unknown, Moments>();
-  const forEachWork = (visit: (workUs: number, moments: Moments) => void): void => {
-    for (const [replica, { elapsedUs, classes: keys }] of replicas.entries())
-      for (let at = 0; at < keys.length; at++) {
-        if (Number.isNaN(elapsedUs[at])) continue;
-        if (!classes.has(keys[at])) classes.set(keys[at], createMoments());
-        visit(elapsedUs[at]! - waitsUs[replica]![at]!, classes.get(keys[at])!);
-      }
-  };
-  forEachWork((workUs, moments) => addValue(moments, workUs));
+export function driftOf(
+  worksUs: ArrayLike<number>,
+  toleranceUs: number,
+  classOf: (at: number) => unknown = () => 0,
+): number {
+  const moments = new Map<unknown, Moments>();
+  for (let at = 0; at < worksUs.length; at++) {
+    if (!moments.has(classOf(at))) moments.set(classOf(at), createMoments());
+    if (!Number.isNaN(worksUs[at])) addValue(moments.get(classOf(at))!, worksUs[at]!);
+  }
   const products = createMoments();
   let previous = 0;
-  forEachWork((workUs, { mean }) => {
-    const deviation = (workUs - mean) / (Math.abs(mean) + toleranceUs + JITTER_US);
+  for (let at = 0; at < worksUs.length; at++) {
+    if (Number.isNaN(worksUs[at])) continue;
+    const { mean } = moments.get(classOf(at))!;
+    const deviation = (worksUs[at]! - mean) / (Math.abs(mean) + toleranceUs + JITTER_US);
     addValue(products, deviation * previous);
     previous = deviation;
-  });
-  return Math.sqrt(Math.max(0, products.mean - (2 * Math.sqrt(products.squares)) / products.count));
+  }
+  return Math.sqrt(Math.max(0, products.mean - (3 * Math.sqrt(products.squares)) / products.count));
 }
 
 /** Returns the least whole number from `low` to `high` that passes a test, which `high` and all above the result pass. */
@@ -248,7 +260,12 @@ function fitLimit(replicas: readonly Visits[], peak: number, isLifo: boolean, to
     !fitsAsWell(peak + 1);
   // The waits belong to the limit that is reported. With those of a higher one, the capacity would be too low.
   const waitsUs = isReached ? replicas.map((visits) => waitsOf(atLeast, visits)) : undefined;
-  const hasContention = waitsUs !== undefined && driftOf(replicas, waitsUs, toleranceUs) > MAX_DRIFT;
+  const drifting = replicas.filter(({ elapsedUs, classes }, replica) => {
+    const worksUs = waitsUs?.[replica]!.map((waitUs, at) => elapsedUs[at]! - waitUs);
+    return worksUs !== undefined && driftOf(worksUs, toleranceUs, (at) => classes[at]) > MAX_DRIFT;
+  });
+  const countOf = (some: readonly Visits[]): number => sum(some.map(({ classes }) => classes.length));
+  const hasContention = 2 * countOf(drifting) > countOf(replicas);
   const isExact = isReached && !hasContention && atLeast === best && !fitsAsWell(best + 1);
   return { atLeast, isReached, isExact, isLifo, hasContention, residual, waitsUs };
 }

@@ -234,13 +234,13 @@ class ModelBuilder {
     const requests = requestsOf(service);
     if (limit.isReached && limit.isLock !== true) return this.#reachedLimit(limit);
     const maxInFlight = this.#shedding.get(service)?.maxInFlight;
-    const needed = Math.max(1, this.#neededSlots(requests, limit));
+    const neededOf = (): number => Math.max(1, this.#neededSlots(requests, limit));
     if (limit.hasContention || limit.isLock === true)
       return {
-        value: maxInFlight ?? Math.max(UNLIMITED, 2 * needed),
+        value: maxInFlight ?? Math.max(UNLIMITED, 2 * neededOf()),
         basis: "assumed",
         detail: `${limit.isLock === true ? "the waits for the lock" : "unexplained waits"} hide any limit`,
-        alternative: Math.min(maxInFlight ?? Infinity, needed),
+        alternative: Math.min(maxInFlight ?? Infinity, neededOf()),
       };
     if (maxInFlight !== undefined && limit.atLeast >= maxInFlight)
       return this.#reachedLimit({ atLeast: maxInFlight, isExact: true }, "further requests were rejected");
@@ -249,7 +249,7 @@ class ModelBuilder {
       basis: "assumed",
       detail: `no limit was reached; lower bound ${limit.atLeast}`,
       // A sample shows fewer requests in flight than there were.
-      alternative: this.#load.isSampled ? Math.max(limit.atLeast, needed) : limit.atLeast,
+      alternative: this.#load.isSampled ? Math.max(limit.atLeast, neededOf()) : limit.atLeast,
     };
   }
 
@@ -495,11 +495,12 @@ const STEADY_REPLICAS = 0.6;
 
 /** Returns the number of processes that most requests found active. Restarts and rollouts add processes, but not replicas. */
 function replicasOf(requests: readonly Request[]): Finding {
+  const traced = requests.find(({ instance }) => instance >= 0)?.instance;
+  if (requests.every(({ instance }) => instance === traced || instance < 0)) return measured(1);
   const processes = groupBy(
     requests.filter(({ instance }) => instance >= 0),
     ({ instance }) => instance,
   );
-  if (processes.size <= 1) return measured(1);
   const arrivals = Array.from(processes.values(), (own) => sortedOf(own.map(({ startUs }) => startUs)));
   const all = sortedOf(arrivals.flatMap((own) => Array.from(own)));
   const lifetimes = arrivals.map((own) => {

@@ -220,12 +220,18 @@ export function findStricterPolicies(
   toleranceUs: number,
 ): Map<Endpoint, Findings> {
   const stricter = new Map<Endpoint, Findings>();
-  const groups = groupBy(calls, ({ endpoint }) => endpoint);
-  for (const [endpoint, own] of groups.size > 1 ? groups : []) {
-    if (own.filter(({ outcome }) => outcome !== "ok").length < MIN_OWN_FAILURES) continue;
-    const policy = inferPolicy(own, toleranceUs)!;
+  const groups = groupBy(
+    calls.filter(({ outcome }) => outcome !== "ok"),
+    ({ endpoint }) => endpoint,
+  );
+  for (const [endpoint, failed] of groups) {
+    if (failed.length < MIN_OWN_FAILURES || endpoint.service.endpoints.size === 1) continue;
+    const policy = inferPolicy(
+      calls.filter((call) => call.endpoint === endpoint),
+      toleranceUs,
+    )!;
     const others = calls.filter((call) => call.endpoint !== endpoint);
-    const abandoned = own.flatMap(attemptsOf).filter(({ outcome }) => outcome === "timeout");
+    const abandoned = failed.flatMap(attemptsOf).filter(({ outcome }) => outcome === "timeout");
     const limitUs =
       abandoned.length < MIN_OWN_FAILURES
         ? Infinity
@@ -234,7 +240,7 @@ export function findStricterPolicies(
     if (findingOf(policy, "timeout")!.basis !== "measured" || slower.length < MIN_OWN_FAILURES)
       policy.delete("timeout");
     const { value, basis } = findingOf(policy.get("retry") as Findings, "maxAttempts")!;
-    const failures = new Set(own.map((call) => lastAttemptOf(call).outcome));
+    const failures = new Set(failed.map((call) => lastAttemptOf(call).outcome));
     const longer = others.filter(
       (call) =>
         call.retry !== undefined && failures.has(call.outcome) && attemptsOf(call).length > (value as number),

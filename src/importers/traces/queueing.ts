@@ -158,6 +158,7 @@ export function findPool(
 }
 
 const MIN_HANDOFFS = 10;
+const MAX_LEADS = 10_000;
 /** The time within which a pool passes a connection on, in addition to the tolerance. */
 const HANDOFF_US = 500;
 
@@ -190,6 +191,7 @@ function findPoolBeforeSpans(
     0,
   );
   const leadsUs = attempts
+    .slice(0, MAX_LEADS)
     .filter(({ caller }) => caller!.queuedUs === 0)
     .map(({ caller }) => leadEndOf(caller!) - caller!.startUs);
   const hasLead = leadsUs.length > 0 && percentile(sortedOf(leadsUs), 0.05) > 2 * (HANDOFF_US + toleranceUs);

@@ -41,7 +41,10 @@ export function findShedding(service: Service, toleranceUs: number): Shedding | 
     own.sort((a, b) => a.startUs - b.startUs);
     const startsUs = own.map(({ startUs }) => startUs);
     const endsUs = own.map((request) => (quick.has(request) ? -Infinity : request.endUs));
-    return overlapsOf(startsUs, endsUs, toleranceUs).map((inFlight, at) => ({ request: own[at]!, inFlight }));
+    return Array.from(overlapsOf(startsUs, endsUs, toleranceUs), (inFlight, at) => ({
+      request: own[at]!,
+      inFlight,
+    }));
   });
   const [failed, admitted] = [true, false].map((isQuick) =>
     arrivals.filter(({ request }) => quick.has(request) === isQuick),

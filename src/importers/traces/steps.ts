@@ -7,7 +7,7 @@ import {
   reachable,
   standardDeviation,
 } from "../../base/index.ts";
-import { peakOverlap } from "./concurrency-limit.ts";
+import { driftOf, peakOverlap } from "./concurrency-limit.ts";
 import { fitDistribution } from "./distribution.ts";
 import { lastAttemptOf, sortedOf } from "./policies.ts";
 import { leadEndOf } from "./queueing.ts";
@@ -72,12 +72,18 @@ const MIN_WORK = 0.02;
 /** Fewer requests do not show that a call depends on another. */
 const MIN_FALLBACKS = 5;
 
+/** The `driftOf` one step's work above which it contains waits. */
+const MAX_DRIFT = 0.3;
+const DRIFT =
+  "consecutive requests are slow together, so a service time includes waits, as for a lock, or a slow period";
+
 /** The time at which the caller continues. It does not wait for an asynchronous call. */
 const doneAt = (call: Request): number =>
   call.topic === undefined
     ? Math.min(lastAttemptOf(call).receivedUs, Math.max(call.sentUs, call.caller!.endUs))
     : call.sentUs;
 const beginOf = ({ startUs, queuedUs }: Request): number => startUs + queuedUs;
+const byArrival = (a: Request, b: Request): number => a.instance - b.instance || a.startUs - b.startUs;
 const workOf = (request: Request): number => Math.max(0, request.endUs - beginOf(request));
 const hasFailedCall = ({ calls }: Request): boolean =>
   calls.some((call) => call.topic === undefined && lastAttemptOf(call).outcome !== "ok");
@@ -94,16 +100,17 @@ export interface InferredSteps {
 
 export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSteps {
   const orElse = (some: Request[], all: Request[]): Request[] => (some.length > 0 ? some : all);
-  const requests = orElse(
-    endpoint.requests.filter(({ isShed }) => !isShed),
-    endpoint.requests,
-  );
-  const timed = orElse(
-    requests.filter(({ source, isMistimed }) => source !== "lost" && !isMistimed),
-    orElse(
-      requests.filter(({ source }) => source !== "lost"),
-      requests,
-    ),
+  const without = (all: Request[], isLeftOut: (request: Request) => boolean): Request[] =>
+    all.some(isLeftOut)
+      ? orElse(
+          all.filter((one) => !isLeftOut(one)),
+          all,
+        )
+      : all;
+  const requests = without(endpoint.requests, ({ isShed }) => isShed);
+  const timed = without(
+    without(requests, ({ source }) => source === "lost"),
+    ({ isMistimed }) => isMistimed,
   );
   const calm = orElse(
     timed.filter(({ outage }) => outage === undefined),
@@ -123,11 +130,13 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   const errorRate = failed.length === 0 ? undefined : toProbability(failed.length / tried.length);
   if (timed.every(({ calls }) => calls.length === 0)) {
     const censored = finished === calm ? [] : calm.filter(({ outcome }) => outcome === "timeout");
+    const worksUs = finished.slice(0, MAX_SAMPLES).sort(byArrival).map(workOf);
+    const caveats = driftOf(worksUs, context.toleranceUs) > MAX_DRIFT ? [DRIFT] : [];
     const steps = leafSteps(finished, censored.map(workOf), errorRate);
     return {
       steps: steps.with(-1, { ...steps.at(-1)!, ...context.held }),
       samples: finished.length,
-      caveats: [],
+      caveats,
     };
   }
   const complete = orElse(
@@ -135,7 +144,7 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
     finished,
   );
   const stride = Math.ceil(complete.length / MAX_SAMPLES);
-  const samples = complete.filter((_, at) => at % stride === 0);
+  const samples = complete.filter((_, at) => at % stride === 0).sort(byArrival);
   const builder = new StepBuilder(samples, requests, context);
   const steps = builder.build();
   if (context.held !== undefined) {
@@ -360,7 +369,10 @@ class StepBuilder {
   /** Returns a step for work that a request does `times` times on average, or none if it is too little. */
   #work(samplesUs: readonly number[], times: number, isSerial: boolean): { serviceTime: string }[] {
     const meanUs = times * mean(samplesUs);
-    if (meanUs > this.#minWorkUs) return [{ serviceTime: fitDistribution(samplesUs) }];
+    if (meanUs > this.#minWorkUs) {
+      if (driftOf(samplesUs, this.#context.toleranceUs) > MAX_DRIFT) this.caveats.add(DRIFT);
+      return [{ serviceTime: fitDistribution(samplesUs) }];
+    }
     if (isSerial) this.#leftoverUs += meanUs;
     return [];
   }

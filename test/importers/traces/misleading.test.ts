@@ -145,6 +145,17 @@ describe("limits", () => {
     expect(capacityOf(scenario) / 50).toBeCloseTo(1, 1);
   });
 
+  it("does not measure work that includes the wait for a lock after a call", async () => {
+    const acquire = slots(1);
+    const { text } = await importedSpans(
+      traces(2_000, 40, (t, _, random) => {
+        const work = workOf(random) / 5;
+        return web(t, acquire(t + 100, work) + work, [call("web", db(t + 1, t + 99))]);
+      }),
+    );
+    expect(text).toMatch(/home:.* # assumed: .*includes? waits/);
+  });
+
   it("counts the wait for a pool once, even if connections are released together", async () => {
     const acquire = slots(5);
     const { at, notes } = await importedSpans(
