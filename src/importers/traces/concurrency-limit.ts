@@ -66,12 +66,16 @@ const isEarlier = (a: number, b: number): boolean => a < b;
 
 function fifoWaitsOf(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array {
   const latestEnds: number[] = [];
-  return arrivalsUs.map((arrivalUs, at) => {
-    const waitUs = latestEnds.length < slots ? 0 : Math.max(0, latestEnds[0]! - arrivalUs);
+  const waitsUs = new Float64Array(arrivalsUs.length);
+  for (let at = 0; at < waitsUs.length; at++) {
+    if (at >= slots) {
+      waitsUs[at] = Math.max(0, latestEnds[0]! - arrivalsUs[at]!);
+      if (endsUs[at]! <= latestEnds[0]!) continue;
+      popFromHeap(latestEnds, isEarlier);
+    }
     pushOnHeap(latestEnds, endsUs[at]!, isEarlier);
-    if (latestEnds.length > slots) popFromHeap(latestEnds, isEarlier);
-    return waitUs;
-  });
+  }
+  return waitsUs;
 }
 
 function lifoWaitsOf(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array {

@@ -30,20 +30,20 @@ function limitOf(
   onWait: (request: Request, waitUs: number) => void,
   toleranceUs: number,
 ): Limit {
-  const replicas = Array.from(groupBy(requests, replicaOf).values(), (own) =>
-    own.sort((a, b) => arrivalOf(a) - arrivalOf(b)),
-  );
-  const visits = replicas.map((own) => {
-    const columnOf = (valueOf: (request: Request) => number): Float64Array =>
-      new Float64Array(own.length).map((_, at) => valueOf(own[at]!));
-    return {
-      arrivalsUs: columnOf(arrivalOf),
-      endsUs: columnOf(endOf),
-      elapsedUs: columnOf((request) =>
-        isCutShort(request) || request.isMistimed ? NaN : elapsedOf(request),
-      ),
-      classes: own.map(({ endpoint }) => endpoint),
-    };
+  const replicas = [...groupBy(requests, replicaOf).values()];
+  const visits = replicas.map((unsorted, replica) => {
+    // Requests are scattered in memory, so each pass over them is slow.
+    const keys = new Float64Array(unsorted.length).map((_, at) => arrivalOf(unsorted[at]!));
+    const order = Array.from(keys, (_, at) => at).sort((a, b) => keys[a]! - keys[b]!);
+    const own = (replicas[replica] = order.map((at) => unsorted[at]!));
+    const [arrivalsUs, endsUs, elapsedUs] = [keys.slice(), keys.slice(), keys.slice()];
+    const classes = own.map((request, at) => {
+      arrivalsUs[at] = keys[order[at]!]!;
+      endsUs[at] = endOf(request);
+      elapsedUs[at] = isCutShort(request) || request.isMistimed ? NaN : elapsedOf(request);
+      return request.endpoint;
+    });
+    return { arrivalsUs, endsUs, elapsedUs, classes };
   });
   const limit = findLimit(visits, toleranceUs);
   for (const [replica, waitsUs] of limit.waitsUs?.entries() ?? [])
@@ -92,10 +92,10 @@ export function findServerLimit(service: Service, { delayed }: CallWaits, tolera
   const slots = heldUntil(({ endUs }) => endUs);
   if (!(slots.isReached || slots.hasContention) || requests.every(({ calls }) => calls.length === 0))
     return slots;
-  const queuedUs = requests.map((request) => request.queuedUs);
+  const queuedUs = Float64Array.from(requests, (request) => request.queuedUs);
   const lock = heldUntil(leadEndOf);
   if (lock.isExact && !lock.isLifo && lock.residual < slots.residual) return { ...lock, isLock: true };
-  for (const [at, request] of requests.entries()) request.queuedUs = queuedUs[at]!;
+  for (const [at, request] of requests.entries()) request.queuedUs = Math.round(queuedUs[at]!);
   return slots;
 }
 
@@ -220,10 +220,11 @@ function findPoolBeforeSpans(
       if (wasWaiting && call.sentUs - released!.receivedUs <= HANDOFF_US + toleranceUs) handoffs++;
     }
   }
+  if (handoffs < MIN_HANDOFFS) return undefined;
   // By chance, a call starts that soon after an end about as often as the window fits between two ends.
-  const typicalUs = attempts.length === 0 ? 0 : percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
+  const typicalUs = percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
   const chance = (size * (HANDOFF_US + 2 * toleranceUs)) / typicalUs;
-  if (handoffs < MIN_HANDOFFS || handoffs < Math.max(0.15, 4 * chance) * filled) return undefined;
+  if (handoffs < Math.max(0.15, 4 * chance) * filled) return undefined;
   for (const call of delayed) waits.delayed.add(call);
   return { atLeast: size, isExact: true };
 }
