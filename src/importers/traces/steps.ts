@@ -134,7 +134,7 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
     const caveats = driftOf(worksUs, context.toleranceUs) > MAX_DRIFT ? [DRIFT] : [];
     const steps = leafSteps(finished, censored.map(workOf), errorRate);
     return {
-      steps: steps.with(-1, { ...steps.at(-1)!, ...context.held }),
+      steps: steps.with(steps.length - 1, { ...steps.at(-1)!, ...context.held }),
       samples: finished.length,
       caveats,
     };
