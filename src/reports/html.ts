@@ -20,13 +20,12 @@ pre{padding:.5rem .75rem;background:var(--sunk);white-space:pre-wrap}
 .wide{overflow-x:auto;margin:1rem 0}
 table{width:100%;border-collapse:collapse;font-size:.875rem}
 th,td{padding:.3rem .75rem .3rem 0;border-bottom:1px solid var(--rule);text-align:left;vertical-align:baseline}
-@media screen{.wide img{min-width:var(--legible)}}
 @page{margin:18mm}
 @media print{
 :root{color-scheme:light;--paper:#fff}
 body{max-width:none;padding:0;font-size:10.5pt}table{font-size:8.5pt}
 a{color:inherit;text-decoration:none}
-.wide{overflow:visible}img{max-height:220mm}
+.wide{overflow:visible}.wide>div{min-width:0!important}img{max-height:220mm}
 h1,h2,h3,h4,.wide:has(img),p:has(img){break-after:avoid}img,pre,tr{break-inside:avoid}
 }`;
 
@@ -81,7 +80,7 @@ export function toHtml(report: Report): string {
         const picture = diagrams.get(text);
         return picture === undefined
           ? `<pre><code>${escapeText(text)}</code></pre>\n`
-          : `<div class="wide" tabindex="0" style="--legible:${picture.legibleWidth}px">${imageOf(picture.url, picture.title)}</div>\n`;
+          : `<div class="wide" tabindex="0"><div style="min-width:${picture.legibleWidth}px">${imageOf(picture.url, picture.title)}</div></div>\n`;
       },
       table(token) {
         return `<div class="wide" tabindex="0">${Renderer.prototype.table.call(this, token)}</div>\n`;
