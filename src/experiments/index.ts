@@ -52,7 +52,12 @@ export {
   formatContradiction,
   formatScope,
 } from "./long-runs.ts";
-export * from "./matrix.ts";
+export * from "./study/analyze.ts";
+export { isBinary } from "./study/criteria.ts";
+export type { Observation, StudyRun } from "./study/jobs.ts";
+export { MIN_COMPARED_SEEDS, type Outcome, type RequirementStatus } from "./study/outcomes.ts";
+export { planStudy, type StudyPlan } from "./study/plan.ts";
+export { Study } from "./study/study.ts";
 export * from "./sweep/provenance.ts";
 export * from "./sweep/plan-sweep.ts";
 export * from "./rare-event/flux.ts";

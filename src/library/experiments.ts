@@ -30,6 +30,8 @@ import {
   runExperiment,
   RunWarnings,
   scenarioJobs,
+  Study,
+  studyJobs,
   DEFAULT_THRESHOLD_PRECISION,
   DEFAULT_THRESHOLD_RUNS,
   DEFAULT_THRESHOLD_PROBABILITY,
@@ -47,7 +49,8 @@ import {
   type EvaluatedSetting,
   type Variations,
 } from "../experiments/index.ts";
-import { withRegistry } from "../scenario/index.ts";
+import { findingsOf, summarizeStudy, type StudySummary } from "../reports/index.ts";
+import { MAX_STUDY_SEEDS, withRegistry } from "../scenario/index.ts";
 import { invalid, parseOptions, settingSchema, unwrap, type SettingValue } from "./options.ts";
 import {
   checkSettings,
@@ -169,6 +172,15 @@ export interface MitigateOptions extends ExperimentOptions {
 
 /** The result of `mitigate`. To apply a mitigation, pass `Object.fromEntries(mitigation.set)` as the option `set`. */
 export interface MitigateResult extends Provenance, MitigationRanking {}
+
+export interface StudyOptions extends ExperimentOptions {
+  /** Each configuration is run with the seeds 1 to `seeds`. Default: the study's. */
+  readonly seeds?: number;
+  /** Runs only these candidates. The verdict is then `valid` only if all of them meet every requirement. */
+  readonly candidates?: readonly string[];
+}
+
+export interface StudyResult extends Provenance, StudySummary {}
 
 export const runCountSchema = z.int().min(1).max(MAX_EXPERIMENT_RUNS);
 const probabilitySchema = z.number().min(0.01).max(0.99);
@@ -340,6 +352,25 @@ export async function mitigate(
     const comparison = new MitigationComparison(parsed);
     yield runInline(comparison, mitigationJobs(source), parsed);
     return { ...provenanceOf(source), ...comparison.result() };
+  });
+}
+
+/**
+ * Runs the scenario's `study`, like `lightcone study`: every candidate design in every quality scenario.
+ *
+ * @throws InvalidInputError if the scenario has no study, or if a candidate is invalid in some quality scenario.
+ */
+export async function study(scenario: ScenarioInput, options: StudyOptions = {}): Promise<StudyResult> {
+  const seeds = z.int().min(1).max(MAX_STUDY_SEEDS).optional();
+  const parsed = parseOptions(
+    { ...experimentShape, seeds, candidates: z.array(z.string()).min(1).optional() },
+    options,
+  );
+  return withScenario(scenario, parsed, function* (source) {
+    const experiment = new Study(parsed);
+    yield runInline(experiment, studyJobs(source), parsed);
+    const result = experiment.result()!;
+    return { ...provenanceOf(source), ...summarizeStudy(result, findingsOf(result, parsed.candidates)) };
   });
 }
 

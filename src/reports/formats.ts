@@ -7,6 +7,7 @@ import { writeCapacity } from "./operations/capacity.ts";
 import { writeRunbook } from "./operations/runbook.ts";
 import { writeSlo } from "./operations/slo.ts";
 import { writePostmortem } from "./postmortem/postmortem.ts";
+import { writeAdr, writeTradeoffs } from "./study/study-reports.ts";
 
 export const REPORT_FORMATS: readonly ReportFormat[] = [
   {
@@ -16,6 +17,22 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
       "The run's impact and timeline, the factors that counterfactual runs confirm, and the mitigations tried.",
     docPage: "postmortems",
     write: writePostmortem,
+  },
+  {
+    name: "adr",
+    label: "Decision record",
+    description:
+      "An architecture decision record in the MADR format, with the study's result as its evidence.",
+    docPage: "studies",
+    write: writeAdr,
+  },
+  {
+    name: "tradeoffs",
+    label: "Trade-off study",
+    description: "The study's matrix, Pareto front, trade-off points, sensitivity points and risks.",
+    docPage: "studies",
+    isPartOfDesign: true,
+    write: writeTradeoffs,
   },
   {
     name: "capacity",

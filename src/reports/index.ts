@@ -9,3 +9,7 @@ export { prose, type Report, type ReportSubject } from "./document.ts";
 export { REPORT_FORMATS, writeReport } from "./formats.ts";
 export { picturesOf, toHtml, type Picture } from "./html.ts";
 export { observeRun, type ObservedRun, type ObservedSource } from "./observe-run.ts";
+export * from "./study/cell-text.ts";
+export { findingsOf, type Finding, type PointFinding, type StudyFindings } from "./study/findings.ts";
+export * from "./study/front-chart.ts";
+export { summarizeStudy, type StudySummary } from "./study/summary.ts";

@@ -20,7 +20,12 @@ export { type CheckResult, historyModelOf, isSelfCheck } from "./evaluate/checks
 export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";
 export { describeChecks } from "./schema/describe-checks.ts";
 export { hasOtherSettings, isDeclaredVariant, toSettingTexts } from "./claims/validate-claims.ts";
-export type { ClaimResult } from "./claims/claim.ts";
+export { checksReferencedBy, type Claim, type ClaimResult } from "./claims/claim.ts";
+export { boundedBelow } from "./claims/evaluate-claim.ts";
+export { toClaimUnits } from "./claims/evaluators.ts";
+export type { Measurement, Objective } from "./metrics/objective-value.ts";
+export { MAX_STUDY_SEEDS } from "./schema/study-schema.ts";
+export { locatePath } from "./parse/input-errors.ts";
 export { columnsOf, type Column } from "./run/columns.ts";
 export { compile, hasInstantFsync } from "./compile/compile.ts";
 export { countingOnly } from "./compile/recording.ts";
@@ -100,6 +105,7 @@ export {
   type SkippedFault,
 } from "./evaluate/skipped-faults.ts";
 export { migrateGaugeName } from "./migrate/v1-names.ts";
+export { defaultAt } from "./schema/json-schema.ts";
 export { findParam } from "./migrate/v1-params.ts";
 export { scenarioFromData } from "./parse/parse-data.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
@@ -178,7 +184,7 @@ export { linksOf } from "./warnings/ineffective-settings.ts";
 export { describeLargeRun } from "./warnings/history-size.ts";
 export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
-export { decodeScenarioFile, MAX_SCENARIO_BYTES } from "./parse/yaml-text.ts";
+export { decodeScenarioFile, MAX_SCENARIO_BYTES, readYaml } from "./parse/yaml-text.ts";
 export {
   labelOfCheck,
   reportedChecks,

@@ -62,6 +62,40 @@ export function decimalPlacesFor(size: number): number {
   return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
 }
 
+/** Formats the bounds of an interval, rounded outward, with the same number of decimals as its estimate. */
+export function formatIntervalBounds(
+  low: number,
+  high: number,
+  format: (text: string, end: number) => string = (text) => text,
+): string {
+  const half = halfWidthOf(low, high);
+  const ends = half > 0 ? roundOutward(low, high, 10 ** -decimalPlacesFor(half)) : [low, high];
+  return ends.map((end) => format(formatEstimateValue(end, half), end)).join(" to ");
+}
+
+/** Returns the nearest multiples of `step` that enclose an interval, ignoring floating-point error. */
+export function roundOutward(low: number, high: number, step: number): [low: number, high: number] {
+  return [Math.floor(low / step + 1e-9) * step, Math.ceil(high / step - 1e-9) * step];
+}
+
+/** Returns the table cells for an estimate of a metric and its interval, such as `234.1 ms` and `229.6 to 238.5`. */
+export function formatEstimateCells(
+  metric: string,
+  { value, low, high }: Readonly<Record<"value" | "low" | "high", number>>,
+): [string, string] {
+  const { factor, suffix } = displayUnitOf(metric, value);
+  const bounds = formatIntervalBounds(factor * low, factor * high);
+  return [
+    formatEstimateValue(factor * value, halfWidthOf(factor * low, factor * high)) + suffix,
+    suffix === "%" ? `${bounds}%` : bounds,
+  ];
+}
+
+/** Returns the half-width of an interval, or 0 if its width is only floating-point error. */
+export function halfWidthOf(low: number, high: number): number {
+  return high - low > 1e-9 * Math.abs(high) ? (high - low) / 2 : 0;
+}
+
 /** Adds thousands separators to the integer part of a formatted number. */
 function withSeparators(text: string): string {
   return text.replace(/\d+/, (digits) => groupDigits(Number(digits)));

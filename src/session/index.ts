@@ -38,6 +38,10 @@ export {
   formatEstimateValue,
   formatMetric,
   formatWallTime,
+  formatEstimateCells,
+  formatIntervalBounds,
+  halfWidthOf,
+  roundOutward,
 } from "./format-metric.ts";
 export { describeScaledRun, describeScaledRunCost, type ScaledRunText } from "./scaled-run-text.ts";
 export { formatRequestCounts } from "./request-counts.ts";

@@ -31,7 +31,7 @@ const PAGES: { readonly [Name in SiteRoute["page"]]: FunctionComponent<SiteRoute
   teach: onDemand(async () => (await import("./pages/teach/teach-page.tsx")).TeachPage),
   work: onDemand(async () => (await import("./pages/work/work-page.tsx")).WorkPage),
   docs: onDemand(async () => (await import("./pages/docs/docs-page.tsx")).DocsPage),
-  matrix: onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage),
+  study: onDemand(async () => (await import("./pages/study/study-page.tsx")).StudyPage),
   find: onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage),
   threshold: onDemand(async () => (await import("./pages/threshold/threshold-page.tsx")).ThresholdPage),
   fuzz: onDemand(async () => (await import("./pages/fuzz/fuzz-page.tsx")).FuzzPage),
@@ -58,7 +58,7 @@ const PAGES: { readonly [Name in SiteRoute["page"]]: FunctionComponent<SiteRoute
 };
 
 /** Pages that stay mounted when only their parameters change. Every other page starts afresh on each navigation. */
-const KEEPS_STATE: ReadonlySet<Route["page"]> = new Set(["courses", "glossary", "docs", "matrix", "find"]);
+const KEEPS_STATE: ReadonlySet<Route["page"]> = new Set(["courses", "glossary", "docs", "find"]);
 
 const RunPage = onDemand(async () => (await import("./pages/run/run-page.tsx")).RunPage);
 const NotFoundPage = onDemand(

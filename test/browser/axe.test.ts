@@ -195,9 +195,10 @@ async function walkPages(walk: Walk): Promise<void> {
   await walk.stop("My work with a saved run");
   await kept.getByRole("button", { name: "Rename Mine" }).click();
   await walk.stop("My work while renaming", kept);
-  await page.evaluate(() => (location.hash = "#/matrix"));
-  await page.getByRole("button", { name: /^Single node, No fault/ }).waitFor();
-  await walk.stop("matrix");
+  await page.evaluate(() => (location.hash = "#/study/studies/checkout"));
+  await page.getByText("90 runs").waitFor();
+  await page.getByRole("button", { name: /^monolith, normal/ }).click();
+  await walk.stop("study");
   await page.evaluate(() => (location.hash = "#/find?holds=pram&broken=writes-follow-reads"));
   await page.getByRole("img", { name: /^Witness: / }).waitFor();
   await walk.stop("find");

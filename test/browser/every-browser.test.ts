@@ -29,10 +29,10 @@ for (const name of browserNames) {
       testRunPage(name, () => page);
     });
     test("an experiment worker computes a result that is not precomputed", async () => {
-      await page.goto(`${inject("pageUrl")}#/matrix?seed=4`);
+      await page.goto(`${inject("pageUrl")}#/study/studies/checkout?seeds=1&set=rate=20/s`);
       const cells = "Array.from(document.querySelectorAll('td button'), (cell) => cell.textContent).join()";
       await until("a cell is computed", async () => String(await page.evaluate(cells)).includes("%"));
-      expect(await page.evaluate(cells)).toMatch(/\d% available/);
+      expect(await page.evaluate(cells)).toMatch(/availability > 99.5% 100%/);
     });
     test.runIf(name === "firefox")(
       "the single-file app runs the first lesson with the same fingerprint as Node",

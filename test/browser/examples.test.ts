@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS } from "../../src/ui/shared/catalog/tools.ts";
+import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS, STUDY_TOOLS } from "../../src/ui/shared/catalog/tools.ts";
 import { browserTest } from "./browser.ts";
 
 /** Text that each example shows only when it has finished. */
@@ -11,7 +11,10 @@ const FINISHED = {
   Mitigations: /^Means over the same 10 seeds/,
   "Rare events": /^Open a run with the event$/,
   Fuzz: /^Try another seed$/,
-  "Compare stores": /^77 runs$/,
+  "Compare stores": /^231 runs$/,
+  "Synchronous or asynchronous replication": /^180 runs$/,
+  "Monolith or services": /^90 runs$/,
+  "Cache, read replicas or shards": /^80 runs$/,
 };
 
 browserTest("every tool opens its example without simulating it", async ({ openPage }) => {
@@ -26,13 +29,15 @@ browserTest("every tool opens its example without simulating it", async ({ openP
     };
   });
   for (const [title, text] of Object.entries(FINISHED)) {
-    const { example } = [...EXPERIMENT_TOOLS, ...CONSISTENCY_TOOLS].find((tool) => tool.title === title)!;
+    const { example } = [...EXPERIMENT_TOOLS, ...STUDY_TOOLS, ...CONSISTENCY_TOOLS].find(
+      (tool) => tool.title === title,
+    )!;
     await page.evaluate((hash) => void (location.hash = hash), example);
     await page.getByText(text).waitFor();
     expect(batches, title).toBe(0);
   }
-  await page.evaluate(() => void (location.hash = "#/matrix?seed=2"));
-  await page.getByRole("button", { name: /^Single node, No fault/ }).waitFor();
+  await page.evaluate(() => void (location.hash = "#/study/studies/checkout?seeds=1&set=rate=20/s"));
+  await page.getByRole("button", { name: /^monolith, normal/ }).waitFor();
   expect(batches, "other inputs").toBeGreaterThan(0);
   expect(problems).toEqual([]);
 });

@@ -1,45 +1,44 @@
 import { expect } from "vitest";
-import { formatAvailability } from "../../src/base/index.ts";
-import { MATRIX_FAULTS, MATRIX_STORES, runCell } from "../../src/experiments/index.ts";
-import { isThorough } from "../thorough.ts";
+import { study } from "../../src/index.ts";
 import { browserTest, screenshot } from "./browser.ts";
 import { clickWhenPresent, waitForRun, until, fingerprintOf } from "./run-page-steps.ts";
 
-browserTest("the matrix computes the same result as Node, and a cell opens its run", async ({ visit }) => {
-  // The default seed's results are precomputed in Node, so only another seed tests the browser.
-  const { page, problems } = await visit("#/matrix?seed=4");
-  const all = MATRIX_STORES.length * MATRIX_FAULTS.length;
-  if (isThorough) await page.getByText(`${all} runs in`).waitFor();
-  const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
-  const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
-  const cell = runCell({ store: raft.id, fault: crash.id, seed: "4" });
-  const share = `${formatAvailability(cell.availabilityDuringFault, 0)} available`;
-  const button = page.getByRole("button", { name: /^Raft, Node crash: / });
-  await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));
-  expect(await button.textContent()).toContain(share);
-  expect(await button.textContent()).toContain("Linearizable");
-  await screenshot(page, "matrix-light");
-  await button.press("Enter");
+browserTest("a study computes the same result as Node, and a cell opens its runs", async ({ visit }) => {
+  // The gallery's results are precomputed in Node, so only another load tests the browser.
+  const { page, problems } = await visit("#/study/studies/checkout?seeds=3&set=rate=20/s");
+  const expected = await study("studies/checkout", {
+    seeds: 3,
+    set: { rate: "20/s" },
+    candidates: ["services"],
+  });
+  const { fingerprints, criteria } = expected.candidates[0]!.scenarios[0]!;
+  await page.getByText("27 runs in").waitFor();
+  const cell = page.getByRole("button", { name: /^services, normal: / });
+  const shown = /latency mean ([\d.]+) ms/.exec((await cell.textContent())!)![1];
+  expect(Number(shown)).toBeCloseTo(criteria[1]!.estimate!.value, 0);
+  await screenshot(page, "study-light");
+  await cell.press("Enter");
+  await page.getByRole("button", { name: "Open seed 2" }).click();
   await waitForRun(page);
-  await until("the run is the one that was checked", async () =>
-    (await fingerprintOf(page)).includes(cell.fingerprint),
+  await until("the run is the one that was measured", async () =>
+    (await fingerprintOf(page)).includes(fingerprints[1]!),
   );
   expect(problems).toEqual([]);
 });
 
-browserTest(
-  "the matrix can be canceled and restarted with another seed, which is stored in the URL",
-  async ({ visit }) => {
-    const { page, problems } = await visit("#/matrix?seed=3");
-    await clickWhenPresent(page, "Cancel");
-    await page.getByText(/^Canceled after/).waitFor();
-    await page.getByLabel("Seed").fill("2");
-    await page.getByRole("button", { name: "Run all again" }).click();
-    await clickWhenPresent(page, "Cancel");
-    expect(page.url()).toContain("#/matrix?seed=2");
-    expect(problems).toEqual([]);
-  },
-);
+browserTest("a study can use more seeds, be canceled, and become a decision record", async ({ visit }) => {
+  const { page, problems } = await visit("#/study/studies/read-scaling");
+  await page.getByRole("button", { name: "Use 20 seeds" }).click();
+  await clickWhenPresent(page, "Cancel");
+  await page.getByText(/^Canceled after/).waitFor();
+  expect(page.url()).toContain("?seeds=20");
+  await page.evaluate(() => void (location.hash = "#/study/studies/checkout"));
+  await page.getByRole("button", { name: "Write a decision record" }).click();
+  await page.getByRole("heading", { name: "Pros and Cons of the Options" }).waitFor();
+  await page.evaluate(() => void (location.hash = "#/matrix"));
+  await page.getByRole("button", { name: /^Raft, majority partition: consistency linearizable/ }).waitFor();
+  expect(problems).toEqual([]);
+});
 
 browserTest(
   "finds, draws and explains a history, and hides the answer in an exam question",
@@ -78,8 +77,8 @@ browserTest("experiments on a pair run its first side, and only where they apply
 });
 
 browserTest("a crashed worker is reported, and the computation can be resumed", async ({ openPage }) => {
-  const { page } = await openPage("#/matrix?seed=5");
-  await page.getByRole("button", { name: /^Single node, No fault/ }).waitFor();
+  const { page } = await openPage("#/study/studies/checkout?seeds=1000&set=rate=20/s");
+  await page.getByRole("button", { name: /^monolith, normal/ }).waitFor();
   await page.workers()[0]!.evaluate(() => {
     setTimeout(() => {
       throw new Error("planted");
@@ -91,5 +90,5 @@ browserTest("a crashed worker is reported, and the computation can be resumed", 
     .waitFor();
   await page.getByRole("button", { name: "Resume" }).click();
   await page.getByRole("alert").waitFor({ state: "detached" });
-  expect(await page.getByRole("button", { name: /^Single node, No fault/ }).count()).toBe(1);
+  expect(await page.getByRole("button", { name: /^monolith, normal/ }).count()).toBe(1);
 });

@@ -17,7 +17,7 @@ import {
 import { fingerprintInNode, singleFileAppUrl } from "./single-file-app.ts";
 
 browserTest(
-  "the single-file app has lessons, previews, the matrix and editor completions, but no share link",
+  "the single-file app has lessons, previews, a study and editor completions, but no share link",
   async ({ openPage }) => {
     const address = await singleFileAppUrl();
     const { page, problems } = await openPage(`${address}#/lesson/consensus/leader-partition`, {
@@ -46,10 +46,10 @@ browserTest(
     await page.keyboard.press("Control+Space");
     await page.locator(".cm-tooltip-autocomplete").waitFor();
 
-    // This seed has no precomputed results, so it needs an experiment worker.
-    await page.goto(`${address}#/matrix?seed=4`);
+    // This load has no precomputed results, so it needs an experiment worker.
+    await page.goto(`${address}#/study/studies/checkout?seeds=1&set=rate=20/s`);
     await page
-      .getByRole("button", { name: /^Single node, No fault: / })
+      .getByRole("button", { name: /^monolith, normal: / })
       .filter({ hasText: "%" })
       .waitFor();
     await page.goto(`${address}#/docs/tutorial`);

@@ -1,9 +1,6 @@
 import { expect, it } from "vitest";
-import {
-  formatMetricCells,
-  formatIntervalBounds,
-  formatProportionCells,
-} from "../../src/cli/output/format-interval.ts";
+import { formatMetricCells, formatProportionCells } from "../../src/cli/output/format-interval.ts";
+import { formatIntervalBounds } from "../../src/session/index.ts";
 import { formatEstimateValue } from "../../src/session/index.ts";
 
 it.each([

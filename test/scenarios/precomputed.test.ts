@@ -17,13 +17,13 @@ import {
   fixedExperiment,
   FUZZ_JOBS,
   Fuzzer,
-  MATRIX_JOBS,
-  matrixJobs,
   MitigationComparison,
   mitigationJobs,
   planFigureSweep,
   runExperiment,
   scenarioJobs,
+  Study,
+  studyJobs,
   type RareResult,
 } from "../../src/experiments/index.ts";
 import { createSession } from "../../src/session/index.ts";
@@ -94,7 +94,15 @@ const EXAMPLES: Readonly<Record<string, (pool: WorkerPool) => Promise<unknown>>>
     await runExperiment(fuzzer, pool.executor(FUZZ_JOBS));
     return fuzzer.result().failures.length > 0 ? undefined : "the example finds no failure";
   },
-  matrix: (pool) => runExperiment(fixedExperiment([matrixJobs("1")]), pool.executor(MATRIX_JOBS)),
+  ...Object.fromEntries(
+    readdirSync("scenarios/studies").map((file) => [
+      `study-${basename(file, ".yaml")}`,
+      async (pool: WorkerPool) => {
+        const { source } = unwrap(await loadRunSource({ of: `studies/${basename(file, ".yaml")}` }));
+        await runExperiment(new Study(), pool.executor(studyJobs(source)));
+      },
+    ]),
+  ),
 };
 
 /** Returns the scenarios whose text matches a pattern, by the name of their table. */

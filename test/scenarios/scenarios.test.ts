@@ -144,7 +144,7 @@ describe.each(files)("%s", (file) => {
 
   it("has a summary and a lesson of reasonable length if it is in the gallery", () => {
     if (scenario.document.lesson === undefined) {
-      expect(file).toMatch(/^(known-bad|outages|validation)/);
+      expect(file).toMatch(/^(known-bad|outages|studies|validation)/);
       return;
     }
     const words = scenario.lesson!.split(/\s+/).length;
@@ -248,6 +248,7 @@ ${sections.join("\n")}
 ## Scenarios without a lesson
 
 - [\`known-bad/\`](../scenarios/known-bad): deliberate bugs in every protocol, each with a schedule that exposes it.
+- [\`studies/\`](../scenarios/studies): worked [trade-off studies](studies.md).
 - [\`validation/\`](../scenarios/validation): reproductions of published and measured behavior of Raft, etcd, ZooKeeper and quorums.
 `).toMatchFileSnapshot("../../docs/gallery.md");
 });

@@ -70,6 +70,12 @@ export const COMMAND_GROUPS: readonly {
         load: async () => (await import("./sweep/sweep.ts")).defineSweep,
       },
       {
+        name: "study",
+        summary: "Compare designs against requirements, as a regression test",
+        examples: ["study studies/replication --seeds 3"],
+        load: async () => (await import("./study.ts")).defineStudy,
+      },
+      {
         name: "threshold",
         summary: "Find the parameter value at which a condition stops holding",
         examples: [

@@ -3,33 +3,7 @@ import type { Estimate, MeanOfRuns, ReplicationResult, ProportionOfRuns } from "
 import { formatCensoring, formatCoverage, formatTooFew, isBooleanMetric } from "../../scenario/index.ts";
 import { formatThousands } from "./print.ts";
 import { formatField } from "./format-table.ts";
-import { formatEstimateValue, formatMetric, displayUnitOf, decimalPlacesFor } from "../../session/index.ts";
-
-/** Formats the bounds of an interval, rounded outward, with the same number of decimals as its estimate. */
-export function formatIntervalBounds(
-  low: number,
-  high: number,
-  format: (text: string, end: number) => string = (text) => text,
-): string {
-  const half = halfWidthOf(low, high);
-  const ends = half > 0 ? roundOutward(low, high, 10 ** -decimalPlacesFor(half)) : [low, high];
-  return ends.map((end) => format(formatEstimateValue(end, half), end)).join(" to ");
-}
-
-/** Returns the nearest multiples of `step` that enclose an interval, ignoring floating-point error. */
-function roundOutward(low: number, high: number, step: number): [low: number, high: number] {
-  return [Math.floor(low / step + 1e-9) * step, Math.ceil(high / step - 1e-9) * step];
-}
-
-/** Returns the table cells for an estimate of a metric and its interval, such as `234.1 ms` and `229.6 to 238.5`. */
-export function formatEstimateCells(metric: string, { value, low, high }: Estimate): [string, string] {
-  const { factor, suffix } = displayUnitOf(metric, value);
-  const bounds = formatIntervalBounds(factor * low, factor * high);
-  return [
-    formatEstimateValue(factor * value, halfWidthOf(factor * low, factor * high)) + suffix,
-    suffix === "%" ? `${bounds}%` : bounds,
-  ];
-}
+import { formatEstimateCells, formatMetric, halfWidthOf, roundOutward } from "../../session/index.ts";
 
 /** Formats the distance from an estimate to its bounds, relative to the estimate: `±1.9%`, or `-73% +82%`. */
 function formatRelativeError({ value, low, high }: Estimate): string {
@@ -43,11 +17,6 @@ function formatRelativeError({ value, low, high }: Estimate): string {
   return Math.abs(above - below) <= 0.05 * larger
     ? `±${format(larger)}`
     : `-${format(below)} +${format(above)}`;
-}
-
-/** Returns the half-width of an interval, or 0 if its width is only floating-point error. */
-function halfWidthOf(low: number, high: number): number {
-  return high - low > 1e-9 * Math.abs(high) ? (high - low) / 2 : 0;
 }
 
 /**

@@ -20,6 +20,7 @@ export const SCENARIO_COMMANDS = [
   "run",
   "sensitivity",
   "shrink",
+  "study",
   "sweep",
   "threshold",
 ] as const;

@@ -1,4 +1,5 @@
 import type { InputError } from "../../base/index.ts";
+import { planStudy } from "../../experiments/index.ts";
 import { warningsOf } from "../../scenario/index.ts";
 import { openScenario } from "../input/open-scenario.ts";
 import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
@@ -16,10 +17,11 @@ export interface Validation {
 export default function validateFiles(files: readonly string[], publish: (result: Validation) => void): void {
   for (const file of files) {
     const opened = openScenario(file, []);
-    publish(
-      opened.ok
-        ? { file, valid: true, errors: [], warnings: warningsOf(opened.value.scenario) }
-        : { file, valid: false, errors: opened.error, warnings: [] },
-    );
+    const study =
+      opened.ok && opened.value.scenario.document.study && planStudy({ ...opened.value.source, set: [] });
+    const errors = opened.ok ? (study && !study.ok ? study.error : []) : opened.error;
+    const warnings =
+      study && study.ok ? study.value.warnings : opened.ok ? warningsOf(opened.value.scenario) : [];
+    publish({ file, valid: errors.length === 0, errors, warnings });
   }
 }

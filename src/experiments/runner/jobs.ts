@@ -9,7 +9,7 @@ import {
 } from "../counterfactuals/jobs.ts";
 import { runFuzzJob, type FuzzJob, type FuzzJobResult } from "../fuzz/fuzz.ts";
 import { TrialRunner } from "../fuzz/run-trial.ts";
-import { runCell, type MatrixCell, type MatrixJob } from "../matrix.ts";
+import { runStudyJob, type StudyJob, type StudyOutput } from "../study/jobs.ts";
 import { runMitigationJob, type MitigationJob, type MitigationOutput } from "../mitigations/jobs.ts";
 import { runGrowthJob, type GrowthJob, type GrowthOutput } from "../operations/growth.ts";
 import { runRunbookJob, type RunbookJob, type RunbookOutput } from "../operations/runbook.ts";
@@ -27,7 +27,7 @@ export type JobType<Job = never, Output = unknown> = (
   | { readonly kind: "counterfactual"; readonly source: SweepSource }
   | { readonly kind: "assumption"; readonly source: SweepSource }
   | { readonly kind: "growth" | "slo" | "runbook"; readonly source: SweepSource }
-  | { readonly kind: "matrix" }
+  | { readonly kind: "study"; readonly source: SweepSource }
   | { readonly kind: "fuzz" }
   | { readonly kind: "rare-event" }
 ) & {
@@ -81,7 +81,10 @@ export function runbookJobs(source: SweepSource): JobType<RunbookJob, RunbookOut
   return { kind: "runbook", source };
 }
 
-export const MATRIX_JOBS: JobType<MatrixJob, MatrixCell> = { kind: "matrix" };
+/** The jobs of a `Study`. */
+export function studyJobs(source: SweepSource): JobType<StudyJob, StudyOutput> {
+  return { kind: "study", source };
+}
 
 export const FUZZ_JOBS: JobType<FuzzJob, FuzzJobResult> = { kind: "fuzz" };
 
@@ -149,8 +152,8 @@ export class BatchRunner {
         return runSloJob(type.source, job as SloJob);
       case "runbook":
         return runRunbookJob(type.source, job as RunbookJob);
-      case "matrix":
-        return ok(runCell(job as MatrixJob));
+      case "study":
+        return runStudyJob(type.source, job as StudyJob);
       case "fuzz":
         return ok(runFuzzJob(job as FuzzJob, this.#trials));
       case "rare-event":

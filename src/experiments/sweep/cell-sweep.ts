@@ -201,7 +201,8 @@ export function differencesBySeed(
   );
 }
 
-function differenceOf(
+/** Returns the mean of `other - one`. Its interval covers both ends of each censored value. */
+export function differenceOf(
   metric: string,
   pairs: readonly (readonly [RunValue, RunValue])[],
   confidence: number,

@@ -309,7 +309,7 @@ export interface TooFew {
  *
  * @param operations - The mean number of operations that the metric covers per run.
  */
-function tooFewFor(metric: string, confidence: number, operations: number): TooFew | undefined {
+export function tooFewFor(metric: string, confidence: number, operations: number): TooFew | undefined {
   const percent = PERCENTILE.exec(metric)?.[1];
   if (percent === undefined) return undefined;
   const required = minSampleSize(Number(percent) / 100, confidence);

@@ -45,6 +45,7 @@ export interface SweepFormInfo {
   /** Descriptions of the faults. */
   readonly faults: readonly string[];
   readonly untilUs: number;
+  readonly hasStudy: boolean;
   /** If the scenario is a pair, the name of its first side, which is the one that experiments run. */
   readonly side?: string | undefined;
   /** If the load makes a run slow, a sentence that says so. */
@@ -64,6 +65,7 @@ export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, re
     metrics: metricNames().filter((name) => document.prices !== undefined || !isCostMetric(name)),
     faults: faults.map(({ text }) => formatFaultLabel(text)),
     untilUs,
+    hasStudy: document.study !== undefined,
     side: document.pair?.sides[0].name,
     largeRun: describeLargeRun(read.value),
   });

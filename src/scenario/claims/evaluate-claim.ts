@@ -185,7 +185,7 @@ function evaluateCall(call: Call, run: ClaimContext): ClaimCallResult {
  * Returns the metrics for which the expression requires a minimum value, such as `availability` in
  * `metric(availability) > 0.99 and …`.
  */
-function boundedBelow(expression: Expression<Call>): MetricRequest[] {
+export function boundedBelow(expression: Expression<Call>): MetricRequest[] {
   if (expression.kind !== "binary") return [];
   const { operator, left, right } = expression;
   if (operator === "and") return [...boundedBelow(left), ...boundedBelow(right)];

@@ -38,9 +38,9 @@ import {
 import type { ExtraRunOptions } from "../metrics/recovery/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "../metrics/stores/lost-updates.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
-import { requiresHistory } from "../metrics/metric-request.ts";
+import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { whyUnreached, type RunView } from "../metrics/metric.ts";
-import { costValue } from "../metrics/objective-value.ts";
+import { costValue, measureObjective, type Measurement, type Objective } from "../metrics/objective-value.ts";
 import { diagnose, type Diagnosis } from "../metrics/recovery/diagnosis/diagnosis.ts";
 import { recoveryOfView } from "../metrics/recovery/recovery.ts";
 import { outcomesOfRun, type Outcomes } from "../metrics/operation-metrics.ts";
@@ -138,6 +138,8 @@ export interface RunReport {
   readonly discarded?: number;
   /** The left operand of each claim, in the units of expressions. Set only with `EvaluateOptions.measuresClaims`. */
   readonly operands?: readonly (number | undefined)[];
+  /** The value of each of `EvaluateOptions.objectives`. */
+  readonly measurements?: readonly Measurement[];
   /**
    * The loss of acknowledged updates that the summary reports: their number, or their total amount for a counter. Set
    * only with `EvaluateOptions.isInteractive`, if it was counted.
@@ -158,6 +160,10 @@ export interface EvaluateOptions {
    * improve its latency by dropping slow requests. See `objectiveValue`.
    */
   readonly isObjective?: boolean;
+  /** With `isObjective`, the metrics whose minimum some claim requires. See `ClaimContext.bounded`. */
+  readonly bounded?: readonly MetricRequest[];
+  /** Metrics of a finished run to report in `RunReport.measurements`. The run must have recorded them. */
+  readonly objectives?: readonly Objective[];
   /**
    * Whether to count the acknowledged updates that the store discarded. The count is useful because a run can lose
    * updates and still pass every check.
@@ -285,7 +291,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
           checks: checkResults,
           scenarioEndUs: scenario.untilUs,
           ...(options.isObjective === true
-            ? { bounded: [], shortRun: describeShortRun(scenario, view.untilUs) }
+            ? { bounded: options.bounded ?? [], shortRun: describeShortRun(scenario, view.untilUs) }
             : {}),
         })
       : pendingClaimResult(claim)),
@@ -460,6 +466,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     ...(skippedChecks.length === 0 ? {} : { skippedChecks }),
     claims,
     ...(operands && { operands }),
+    ...(options.objectives && { measurements: options.objectives.map((one) => measureObjective(one, view)) }),
     metrics,
     ...(reasons.length === 0 ? {} : { whyUnknown: recordOf(reasons) }),
     ...(metricNotes.length === 0 ? {} : { metricNotes: recordOf(metricNotes) }),

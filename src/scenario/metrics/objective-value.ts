@@ -14,12 +14,14 @@ import {
   computeMetric,
   computeQuantile,
   viewOf,
+  whyMissing,
   whyUnknown,
 } from "./compute-metric.ts";
 import { drain, followUp } from "./recovery/follow-up.ts";
 import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery/recovery-evidence.ts";
 import { latencyBreakdownMetrics } from "./operation-metrics.ts";
-import type { MetricRequest } from "./metric-request.ts";
+import { NO_HISTORY } from "../evaluate/checks.ts";
+import { requiresHistory, type MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./slo-metrics.ts";
 import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
@@ -350,9 +352,57 @@ export function costValue(
       ? { ...objective, bounds: computeBounds(request, objective.value, run) }
       : { ...objective, value: null };
   }
-  const hasNoLimit = isLatencyMetric(request.name) || isUnboundedMetric(request.name);
-  const note = hasNoLimit ? findBacklog(request, run).measured : undefined;
+  const note = findUnboundedGrowth(request, run);
   return note === undefined ? { ...objective, value: null } : { ...objective, value: Infinity, note };
+}
+
+/** Describes the growing backlog that makes a latency or queue length grow without limit, if there is one. */
+function findUnboundedGrowth(request: MetricRequest, run: RunView): string | undefined {
+  const hasNoLimit = isLatencyMetric(request.name) || isUnboundedMetric(request.name);
+  return hasNoLimit ? findBacklog(request, run).measured : undefined;
+}
+
+/** A metric by which designs are compared. For `bounded`, see `objectiveValue`. */
+export interface Objective {
+  readonly request: MetricRequest;
+  readonly bounded: readonly MetricRequest[];
+}
+
+/** The value of an objective in one run, in the metric's unit. */
+export interface Measurement {
+  /** Null if the run gives no value. It can be Infinity. */
+  readonly value: number | null;
+  /** The range of a value that the run does not determine exactly. */
+  readonly bounds?: readonly [low: number, high: number];
+  /** Why the value is missing or infinite, or the penalties that it includes. */
+  readonly note?: string;
+  /** A trend at the end of the run, because of which a longer run could give another value. */
+  readonly transient?: string;
+  /** The number of requests that a latency or availability is computed from. */
+  readonly requests?: number;
+}
+
+/** Like `costValue`, but keeps a value that a longer run could change, and gives the reason for a missing one. */
+export function measureObjective({ request, bounded }: Objective, run: RunView): Measurement {
+  if (run.counted !== undefined && requiresHistory(request)) return { value: null, note: NO_HISTORY };
+  const objective = objectiveValue(request, bounded, run);
+  const { value, bestCase, coverage, text } = objective;
+  const isOpen = coverage === undefined || value === null;
+  const unknown = objective.unknown ?? (isOpen ? whyUnknown(request, run) : undefined);
+  if (unknown !== undefined) return { value: null, note: unknown };
+  const transient = findTransient(request, objective, run);
+  const growth = transient && findUnboundedGrowth(request, run);
+  if (growth) return { value: Infinity, note: growth };
+  const range = isOpen && value !== Infinity ? computeBounds(request, value, run) : undefined;
+  const ends = range ? [range.low, range.high] : [value ?? 0, bestCase ?? value ?? 0];
+  const note = text ?? objective.note ?? (value === null ? whyMissing(request, run) : undefined);
+  return {
+    value,
+    ...(ends[0] !== ends[1] && { bounds: [Math.min(...ends), Math.max(...ends)] }),
+    ...(note !== undefined && { note }),
+    ...(transient !== undefined && { transient }),
+    ...(coverage && { requests: coverage.covered }),
+  };
 }
 
 /**

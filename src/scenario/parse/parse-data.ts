@@ -8,7 +8,7 @@ import { workloadOf } from "../compile/workload.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
 import { serviceSupport } from "../programs.ts";
 import type { Param, Scenario } from "../scenario.ts";
-import { schemasAt } from "../schema/json-schema.ts";
+import { defaultAt } from "../schema/json-schema.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
 import type { ClusterSettings } from "../topology/systems.ts";
 import { countPendingChecks } from "../validate/backends.ts";
@@ -185,9 +185,7 @@ function toScenario(
 
 function toParam(name: string, param: ScenarioDocument["params"][string], yaml: ScenarioData): Param {
   const path = parsePath(param.path)!;
-  const value =
-    valueAtPath(yaml.data, path) ??
-    schemasAt(path, yaml.data).find((schema) => schema.default !== undefined)?.default;
+  const value = valueAtPath(yaml.data, path) ?? defaultAt(path, yaml.data);
   return {
     name,
     path: param.path,

@@ -43,5 +43,10 @@ function convertSubschema(schema: z.ZodType): JsonSchema {
 /** Wrappers for the lookup functions in `schema-walk.ts` that pass the scenario's JSON Schema as the first argument. */
 export const schemasAt = (path: Path, data: unknown): readonly JsonSchema[] =>
   walk.schemasAt(documentJsonSchema(), path, data);
+/** Returns the default value of the setting at `path`, if it has one. */
+export const defaultAt = (path: Path, data: unknown): unknown =>
+  [...walk.declaredAt(documentJsonSchema(), path, data), ...schemasAt(path, data)].find(
+    (schema) => schema.default !== undefined,
+  )?.default;
 export const keysAt = (path: Path, data: unknown): string[] => walk.keysAt(documentJsonSchema(), path, data);
 export const knownPaths = (data: unknown): string[] => walk.knownPaths(documentJsonSchema(), data);

@@ -19,6 +19,7 @@ import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, workloads } from "../../work
 import { CONTROLLER_PROGRAM, RULE_PROGRAM, type ruleSchema } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { modelCheckSchemaFor } from "./model-check-schema.ts";
+import { studySchema } from "./study-schema.ts";
 import { drift, faultSchemasFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
 import { DEFAULT_PROGRAM, ROUTER_PROGRAM } from "../../services/index.ts";
@@ -714,6 +715,11 @@ const sectionsFor = (known: Registries) => ({
     .array(z.string())
     .default([])
     .describe("Metrics to report, such as `latency p99` or `latency p99 of c1 from 2s to 6s`."),
+  study: studySchema
+    .optional()
+    .describe(
+      "Designs and requirements for `lightcone study`. They do not affect a run. See [Studies](studies.md).",
+    ),
   pair: pair.optional().describe("Makes the lesson show two runs side by side, with the same seed."),
   predict: predict.optional().describe("A question for the reader to answer before the run is shown."),
   lesson: z

@@ -138,6 +138,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     "sensitivity small.yaml --vary loss=0..0.5 --vary cluster.nodes=3,5 --trajectories 4 --samples 4",
     // The cost of the overloaded combination is Infinity, which JSON cannot represent.
     "optimize queue.yaml --vary services.api.serviceTime=5ms,50ms --constraint metric(operations)>0 --minimize metric(latency p50) --max-runs 8",
+    'study queue.yaml --set study={"seeds":3,"candidates":{"a":{},"b":{"services.api.serviceTime":"50ms"}},"require":"metric(latency p50)<1s"}',
     "fuzz dirty-reads.yaml --max-runs 48 --keep-going",
     "rare-event queue.yaml --gauge queue-length --threshold 12 --splits 5 --max-runs 6",
   ])("gives the same result on one thread, on three threads and through Redis: %s", async (command) => {

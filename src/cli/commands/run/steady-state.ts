@@ -1,6 +1,6 @@
 import { formatPercent } from "../../../base/index.ts";
 import type { SteadyLatency } from "../../../experiments/index.ts";
-import { formatEstimateCells } from "../../output/format-interval.ts";
+import { formatEstimateCells } from "../../../session/index.ts";
 import { formatThousands } from "../../output/print.ts";
 import { formatTable } from "../../output/format-table.ts";
 

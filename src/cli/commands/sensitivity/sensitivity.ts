@@ -33,9 +33,9 @@ import { formatThousands, printInputErrors, printJson, printLine } from "../../o
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/open-scenario.ts";
 import type { Invoked } from "../../results/result-record.ts";
-import { durationLines, formatEstimateCells } from "../../output/format-interval.ts";
+import { durationLines } from "../../output/format-interval.ts";
 import { formatField, formatTable } from "../../output/format-table.ts";
-import { formatMetric, formatWallTime } from "../../../session/index.ts";
+import { formatEstimateCells, formatMetric, formatWallTime } from "../../../session/index.ts";
 import { digestResult } from "../../results/result-digest.ts";
 
 interface SensitivityOptions extends Invoked, ExecutorFlags {

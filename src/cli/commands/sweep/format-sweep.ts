@@ -17,7 +17,6 @@ import type { ExperimentOutcome } from "../../execution/run-experiment.ts";
 import { STOP_REASON_TEXT } from "../../cancellation.ts";
 import {
   durationLines,
-  formatIntervalBounds,
   formatMetricCells,
   formatPrecision,
   formatProportionCells,
@@ -27,7 +26,13 @@ import {
 import { formatThousands, printJson, printLine } from "../../output/print.ts";
 import { formatField, formatTable } from "../../output/format-table.ts";
 import { EXIT, worstExitCode, type ExitCode } from "../../exit-code.ts";
-import { displayUnitOf, formatEstimateValue, formatMetric, formatWallTime } from "../../../session/index.ts";
+import {
+  displayUnitOf,
+  formatEstimateValue,
+  formatIntervalBounds,
+  formatMetric,
+  formatWallTime,
+} from "../../../session/index.ts";
 
 /** The outcome of a sweep. `wallMs` is absent when the result was merged from shards. */
 type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "skippedFaultRuns"> &

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS, type Tool } from "../../shared/catalog/tools.ts";
+import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS, STUDY_TOOLS, type Tool } from "../../shared/catalog/tools.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { ACCEPTED_FORMATS } from "../../views/file-import/recognize-file.ts";
@@ -23,6 +23,7 @@ export function AnalyzePage(): ReactNode {
         <OpenFile className="primary" />
       </section>
       <Tools title="Experiments" tools={EXPERIMENT_TOOLS} />
+      <Tools title="Trade-off studies" tools={STUDY_TOOLS} />
       <Tools title="Consistency" tools={CONSISTENCY_TOOLS} />
     </SitePage>
   );

@@ -101,6 +101,27 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
   },
 ];
 
+export const STUDY_TOOLS: readonly Tool[] = [
+  {
+    title: "Synchronous or asynchronous replication",
+    description: "Weigh write latency against lost writes when a region fails.",
+    keywords: ["trade-off study", "ATAM", "ADR", "multi-region", "RPO"],
+    example: "#/study/studies/replication",
+  },
+  {
+    title: "Monolith or services",
+    description: "Weigh the cost of separate services against a slow payment provider.",
+    keywords: ["trade-off study", "architecture decision record", "microservices"],
+    example: "#/study/studies/checkout",
+  },
+  {
+    title: "Cache, read replicas or shards",
+    description: "Scale a read-heavy database, and compare latency, stale reads and cost.",
+    keywords: ["trade-off study", "Pareto front", "design decision"],
+    example: "#/study/studies/read-scaling",
+  },
+];
+
 export const CONSISTENCY_TOOLS: readonly Tool[] = [
   {
     title: "Check a history",
@@ -114,7 +135,7 @@ export const CONSISTENCY_TOOLS: readonly Tool[] = [
     description:
       "Run replicated stores under the same faults, and compare consistency, availability and latency.",
     keywords: ["matrix", "databases", "trade-offs"],
-    example: "#/matrix",
+    example: "#/study/studies/stores",
   },
   {
     title: "Compare consistency models",

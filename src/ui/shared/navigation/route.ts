@@ -10,7 +10,7 @@ export type Route =
   | { readonly page: "glossary"; readonly selected: string }
   | { readonly page: "docs"; readonly name: string; readonly anchor: string }
   | { readonly page: "redirect"; readonly hash: string }
-  | { readonly page: "matrix"; readonly seed?: string }
+  | { readonly page: "study"; readonly of: string; readonly query: string }
   | ({ readonly page: "find" } & FindUrlParams)
   | { readonly page: "threshold"; readonly of: string; readonly query: string }
   | { readonly page: "fuzz"; readonly of: string; readonly query: string }
@@ -37,11 +37,20 @@ export type Route =
 
 const INDEX_PAGES = ["learn", "build", "analyze", "teach", "work", "exercises"] as const;
 
-const EXPERIMENT_PAGES = ["sweep", "threshold", "scaled-run", "fuzz", "rare-event", "model-check"] as const;
+const EXPERIMENT_PAGES = [
+  "sweep",
+  "study",
+  "threshold",
+  "scaled-run",
+  "fuzz",
+  "rare-event",
+  "model-check",
+] as const;
 
 /** Old paths, and paths that lack their scenario, each with the page that offers the choice. */
 const REDIRECTS: ReadonlyMap<string, string> = new Map([
   ["gallery", "learn"],
+  ["matrix", "study/studies/stores"],
   ["lesson", "courses"],
   ["new", "build"],
   ...EXPERIMENT_PAGES.map((page) => [page, "analyze"] as const),
@@ -138,7 +147,7 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
   if (path === "outages/new") return { page: "describe", query };
   const siteRoute = parseSiteRoute(path, query);
   if (siteRoute !== undefined) return siteRoute;
-  if (path === "matrix" || path === "find" || path === "exam")
+  if (path === "find" || path === "exam")
     return { ...Object.fromEntries(new URLSearchParams(query)), page: path };
   if (path === "file" || path === "answers" || path === "import") return { page: path };
   if (path.startsWith("new/")) return { page: "new", template: path.slice(4) };

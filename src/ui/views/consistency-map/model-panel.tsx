@@ -164,7 +164,7 @@ function CostFacts(): ReactNode {
           : describeAvailability("While the network was partitioned, ", partitioned, noun)}
       </p>
       <p>
-        <a href="#/matrix">Compare with other stores</a>
+        <a href="#/study/studies/stores">Compare with other stores</a>
       </p>
     </section>
   );

@@ -7,6 +7,7 @@ import { formHash, sweepHash } from "./experiment-urls.ts";
 
 export type ExperimentKind =
   | "sweep"
+  | "study"
   | "sensitivity"
   | "optimize"
   | "threshold"

@@ -1,5 +1,5 @@
 import { useEffect, type ReactNode } from "react";
-import type { Result } from "../../../base/index.ts";
+import { err, ok, type Result } from "../../../base/index.ts";
 import type { Conclusion } from "../../../session/index.ts";
 import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
@@ -18,11 +18,15 @@ import { useSweepScenario, type SweepScenario } from "./use-sweep-scenario.ts";
 import "../common/run-result.css";
 import "./experiment.css";
 
+const NO_STUDY =
+  'The scenario has no study. Add one in the Edit tab, such as study: { require: "metric(latency p99) < 200ms" }.';
+
 /** The title of each experiment and, unless it applies to every scenario, the test of whether it does. */
 const EXPERIMENTS: Readonly<
   Record<ExperimentKind, readonly [string, ((scenario: SweepScenario) => Result<unknown, string>)?]>
 > = {
   sweep: ["Sweep"],
+  study: ["Trade-off study", ({ hasStudy }) => (hasStudy ? ok(true) : err(NO_STUDY))],
   sensitivity: ["Sensitivity analysis"],
   optimize: ["Optimization"],
   threshold: ["Recovery threshold", ({ threshold }) => threshold],

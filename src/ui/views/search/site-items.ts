@@ -2,7 +2,7 @@ import { concepts } from "virtual:concepts";
 import { docs } from "virtual:docs";
 import { courses } from "virtual:gallery-details";
 import { outages } from "virtual:outages";
-import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS } from "../../shared/catalog/tools.ts";
+import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS, STUDY_TOOLS } from "../../shared/catalog/tools.ts";
 import { slugOf } from "../../shared/format/slug.ts";
 import { docHash, runHash } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
@@ -40,8 +40,9 @@ const PAGES: readonly (readonly [title: string, hash: string, keywords: string])
 /** Returns every destination of the site. The order is that of the results for an empty query. */
 export function siteItems(): SearchItem[] {
   return [
-    ...[...EXPERIMENT_TOOLS, ...CONSISTENCY_TOOLS].map(({ title, example, keywords, description }) =>
-      linkItem("tool", title, example, { keywords, summary: description }),
+    ...[...EXPERIMENT_TOOLS, ...STUDY_TOOLS, ...CONSISTENCY_TOOLS].map(
+      ({ title, example, keywords, description }) =>
+        linkItem("tool", title, example, { keywords, summary: description }),
     ),
     ...PAGES.map(([title, hash, keywords]) =>
       linkItem("page", title, hash, { keywords: keywords.split(", ") }),

@@ -1,0 +1,207 @@
+/** Derives a study's matrix, Pareto front, sensitivity points and trade-off points from its runs. */
+import { worstVerdict, type Verdict } from "../../scenario/index.ts";
+import type { SampleMean } from "../statistics/sample-mean.ts";
+import { isBinary, magnitudeOf, type Criterion } from "./criteria.ts";
+import type { StudyRun } from "./jobs.ts";
+import {
+  compareOutcomes,
+  elasticityOf,
+  isNoWorse,
+  outcomeOf,
+  perComparison,
+  type Comparison,
+  type Outcome,
+} from "./outcomes.ts";
+import type { Perturbation, StudyCandidate, StudyPlan } from "./plan.ts";
+
+/** The runs of one cell, and of both values of each of its perturbations, by seed. */
+export interface CellRuns {
+  readonly runs: StudyRun[];
+  readonly perturbed: readonly (readonly [low: StudyRun[], high: StudyRun[]])[];
+}
+
+/** A criterion of one quality scenario. */
+export interface StudyColumn extends Criterion {
+  /** The index of the quality scenario. */
+  readonly scenario: number;
+}
+
+export interface StudyResult {
+  readonly plan: StudyPlan;
+  /** Every configuration ran with the seeds 1 to `seeds`. */
+  readonly seeds: number;
+  readonly confidence: number;
+  readonly columns: readonly StudyColumn[];
+  readonly candidates: readonly CandidateResult[];
+  /** The design decisions, and then the settings under `sensitivity`, each with its significant effects. */
+  readonly points: readonly SensitivityPoint[];
+}
+
+export interface CandidateResult extends StudyCandidate {
+  /** Whether it meets every requirement. */
+  readonly verdict: Verdict;
+  /** The runs, by quality scenario and then by seed. */
+  readonly runs: readonly (readonly StudyRun[])[];
+  /** One for each column. */
+  readonly outcomes: readonly RankedOutcome[];
+  /** The candidates that are better in some criterion and no worse in any. It is empty on the Pareto front. */
+  readonly dominatedBy: readonly string[];
+}
+
+export interface RankedOutcome extends Outcome {
+  /** The comparison with the candidate that has the best mean. Undefined for that candidate itself. */
+  readonly versusBest?: (Comparison & { readonly name: string }) | undefined;
+}
+
+/** A change of a design, with the criteria that it affects. It is a trade-off point if it improves some and harms others. */
+export type SensitivityPoint = {
+  /** The index of the candidate. */
+  readonly candidate: number;
+  readonly effects: readonly CriterionEffect[];
+} & (
+  | { readonly kind: "setting"; readonly setting: string }
+  /** The step from the candidate with the index `reference`. `settings` are those in which the two differ. */
+  | { readonly kind: "decision"; readonly reference: number; readonly settings: readonly string[] }
+);
+
+export interface CriterionEffect {
+  readonly column: number;
+  readonly isBetter: boolean;
+  readonly before: Outcome;
+  readonly after: Outcome;
+  /** For a setting, its values before and after. */
+  readonly values?: Perturbation["values"];
+  readonly elasticity?: SampleMean | undefined;
+}
+
+/** A smaller relative change is not reported as an effect, even if it is significant. */
+const MIN_EFFECT = 0.01;
+
+/** @param cells - The runs by candidate and quality scenario. Each configuration has `seeds` runs, at least one. */
+export function analyzeStudy(
+  plan: StudyPlan,
+  cells: readonly (readonly CellRuns[])[],
+  confidence: number,
+): StudyResult {
+  const places = plan.scenarios.flatMap(({ criteria }, scenario) =>
+    criteria.map((criterion, index) => ({ column: { ...criterion, scenario }, index })),
+  );
+  const columns = places.map(({ column }) => column);
+  const outcomeAt = (at: number, runs: readonly StudyRun[]): Outcome =>
+    outcomeOf(columns[at]!, runs, places[at]!.index, confidence);
+  const matrix = cells.map((row) => columns.map(({ scenario }, at) => outcomeAt(at, row[scenario]!.runs)));
+  const acrossColumns = perComparison(confidence, columns.length);
+  const compare = (at: number, reference: number, other: number, level: number): Comparison =>
+    compareOutcomes(columns[at]!, matrix[reference]![at]!, matrix[other]![at]!, level);
+  const best = columns.map((column, at) =>
+    bestOf(
+      column,
+      matrix.map((row) => row[at]!),
+    ),
+  );
+  const checks = cells.map((row) => row.map(({ runs }) => checkVerdictsOf(runs)));
+  const dominates = (one: number, other: number): boolean =>
+    checks[other]!.every((verdicts, scenario) =>
+      Array.from(verdicts).every(
+        ([name, verdict]) =>
+          verdict !== "valid" || (checks[one]![scenario]!.get(name) ?? verdict) === verdict,
+      ),
+    ) &&
+    columns.every((column, at) => isNoWorse(column, matrix[other]![at]!, matrix[one]![at]!, confidence)) &&
+    columns.some((_, at) => compare(at, other, one, acrossColumns).order === "better");
+  const candidates = plan.candidates.map((candidate, index): CandidateResult => ({
+    ...candidate,
+    verdict: worstVerdict(matrix[index]!.map(({ status }) => VERDICTS[status ?? "met"])),
+    runs: cells[index]!.map(({ runs }) => runs),
+    outcomes: matrix[index]!.map((outcome, at) => ({
+      ...outcome,
+      versusBest:
+        best[at] === undefined || best[at] === index
+          ? undefined
+          : {
+              name: plan.candidates[best[at]]!.name,
+              ...compare(at, best[at], index, perComparison(confidence, matrix.length - 1)),
+            },
+    })),
+    dominatedBy: plan.candidates.flatMap(({ name }, other) =>
+      other !== index && dominates(other, index) ? name : [],
+    ),
+  }));
+  const effectOf = (at: number, before: Outcome, after: Outcome): CriterionEffect[] => {
+    const { order, difference } = compareOutcomes(columns[at]!, before, after, acrossColumns);
+    const isSmall =
+      difference !== undefined &&
+      Math.abs(difference.value) < MIN_EFFECT * magnitudeOf(columns[at]!, before.estimate!.value);
+    return (order === "better" || order === "worse") && !isSmall
+      ? [{ column: at, isBetter: order === "better", before, after }]
+      : [];
+  };
+  const decisions = plan.candidates.slice(1).map((_, earlier): SensitivityPoint => {
+    const candidate = earlier + 1;
+    const { reference, settings } = nearestEarlier(plan.candidates, candidate);
+    const effects = columns.flatMap((__, at) =>
+      effectOf(at, matrix[reference]![at]!, matrix[candidate]![at]!),
+    );
+    return { kind: "decision", candidate, reference, settings, effects };
+  });
+  const settings = plan.cells.flatMap((row, candidate) =>
+    Array.from(
+      new Set(row.flatMap(({ perturbations }) => perturbations.map(({ setting }) => setting))),
+      (setting): SensitivityPoint => ({
+        kind: "setting",
+        candidate,
+        setting,
+        effects: columns.flatMap((column, at) => {
+          const { perturbations } = row[column.scenario]!;
+          const index = perturbations.findIndex((one) => one.setting === setting);
+          if (index < 0) return [];
+          const { values, relativeStep } = perturbations[index]!;
+          const [low, high] = cells[candidate]![column.scenario]!.perturbed[index]!;
+          return effectOf(at, outcomeAt(at, low), outcomeAt(at, high)).map((effect) => ({
+            ...effect,
+            values,
+            elasticity: isBinary(column)
+              ? undefined
+              : elasticityOf(effect.before, effect.after, relativeStep, confidence),
+          }));
+        }),
+      }),
+    ),
+  );
+  const seeds = cells[0]![0]!.runs.length;
+  return { plan, seeds, confidence, columns, candidates, points: [...decisions, ...settings] };
+}
+
+const VERDICTS = { met: "valid", missed: "invalid", borderline: "unknown", unknown: "unknown" } as const;
+
+/** Returns the worst verdict of each check over some runs. A run that stopped early makes it unknown. */
+export function checkVerdictsOf(runs: readonly StudyRun[]): Map<string, Verdict> {
+  const names = new Set(runs.flatMap(({ checks }) => Object.keys(checks)));
+  return new Map(
+    Array.from(names, (name) => [name, worstVerdict(runs.map(({ checks }) => checks[name] ?? "unknown"))]),
+  );
+}
+
+/** Returns the index of the outcome with the best mean, if any mean is known. */
+function bestOf({ isHigherBetter }: Criterion, outcomes: readonly Outcome[]): number | undefined {
+  let best: { index: number; score: number } | undefined;
+  for (const [index, { estimate, isLowerBound }] of outcomes.entries()) {
+    if (estimate === undefined || isLowerBound) continue;
+    const score = isHigherBetter ? estimate.value : -estimate.value;
+    if (best === undefined || score > best.score) best = { index, score };
+  }
+  return best?.index;
+}
+
+/** Returns the earlier candidate that differs in the fewest settings, so that an effect has as few causes as possible. */
+function nearestEarlier(candidates: readonly StudyCandidate[], index: number) {
+  const own = new Map(candidates[index]!.set);
+  return candidates
+    .slice(0, index)
+    .map(({ set }, reference) => {
+      const other = new Map(set);
+      const names = new Set([...own.keys(), ...other.keys()]);
+      return { reference, settings: Array.from(names).filter((name) => own.get(name) !== other.get(name)) };
+    })
+    .reduce((nearest, one) => (one.settings.length < nearest.settings.length ? one : nearest));
+}

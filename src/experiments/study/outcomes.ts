@@ -1,0 +1,237 @@
+/** The statistics of one criterion: its value for a design, whether that meets the limit, and how two designs differ. */
+import { createMoments } from "../../base/index.ts";
+import { proportionInterval } from "../statistics/confidence-intervals.ts";
+import {
+  clampInterval,
+  createTally,
+  differenceInterval,
+  sampleMean,
+  type SampleMean,
+} from "../statistics/sample-mean.ts";
+import { differenceOf } from "../sweep/cell-sweep.ts";
+import { tooFewFor, type TooFew } from "../sweep/cell.ts";
+import { isBinary, limitsAverage, magnitudeOf, maxOf, type Criterion } from "./criteria.ts";
+import type { Observation, StudyRun } from "./jobs.ts";
+
+/** `borderline` means that the runs disagree, and that their mean is within the noise of the limit. */
+export type RequirementStatus = "met" | "missed" | "borderline" | "unknown";
+
+/** The result of one criterion for one design. */
+export interface Outcome {
+  /** One for each seed, in order. */
+  readonly observations: readonly Observation[];
+  /** The mean over the runs. It is Infinity if any value is. Undefined if a run has neither a value nor a bound. */
+  readonly estimate?: SampleMean | undefined;
+  /** Whether `estimate` is only a lower bound, because some runs ended before they had a value. */
+  readonly isLowerBound: boolean;
+  /** Set if the runs have too few requests for a percentile, whose estimate is then too low. */
+  readonly tooFew?: TooFew | undefined;
+  /** The index of the run with the worst result. */
+  readonly worst: number;
+  /** Set for a requirement. */
+  readonly status?: RequirementStatus | undefined;
+  /** Why the status is unknown, or why the estimate is missing or infinite. */
+  readonly reason?: string | undefined;
+  /** Whether a requirement is met, but a run is beyond its limit or close to it. */
+  readonly isClose: boolean;
+}
+
+/** The fraction of a limit within which a requirement counts as nearly missed. */
+const CLOSE_MARGIN = 0.1;
+/** Fewer runs agree too often by chance. */
+export const MIN_COMPARED_SEEDS = 3;
+/** A difference within the noise counts as none only if it is less than this fraction of the value. */
+const EQUIVALENCE_MARGIN = 0.05;
+
+/** @param index - The index of the criterion in each run's observations. */
+export function outcomeOf(
+  criterion: Criterion,
+  runs: readonly StudyRun[],
+  index: number,
+  confidence: number,
+): Outcome {
+  const { metric, isHigherBetter, limit } = criterion;
+  const observations = runs.map((run) => run.observations[index]!);
+  const values = observations.map(lowValueOf);
+  const rankOf = (at: number): readonly number[] => [
+    ["valid", "unknown", "invalid"].indexOf(observations[at]!.verdict ?? "valid"),
+    values[at] === undefined ? Infinity : isHigherBetter ? -values[at] : values[at],
+  ];
+  const worst = values.reduce<number>((known, _, at) => {
+    const [one, other] = [rankOf(at), rankOf(known)];
+    return (one[0] === other[0] ? one[1]! > other[1]! : one[0]! > other[0]!) ? at : known;
+  }, 0);
+  const requests = observations.reduce((sum, one) => sum + (one.requests ?? 0), 0);
+  const estimate = values.every((value) => value !== undefined)
+    ? meanOf(criterion, values, confidence)
+    : undefined;
+  const tooFewOf = (count: number) =>
+    metric === undefined || !Number.isFinite(estimate?.value)
+      ? undefined
+      : tooFewFor(metric, confidence, count);
+  const measured = {
+    observations,
+    estimate,
+    isLowerBound: observations.some((one) => lowValueOf(one) !== Infinity && one.bounds?.[1] === Infinity),
+    tooFew: tooFewOf(Math.round(requests / runs.length)),
+    worst,
+    reason: observations.find(({ value, note }) => !Number.isFinite(value) && note !== undefined)?.note,
+    isClose: false,
+  };
+  if (!criterion.isRequired) return measured;
+  const status = statusOf(criterion, measured);
+  if (status === "unknown")
+    return {
+      ...measured,
+      status,
+      reason: observations.find(({ verdict }) => verdict === "unknown")?.evidence,
+    };
+  if (status !== "met") return { ...measured, status };
+  const tooFew = tooFewOf(requests);
+  const untested = runs.every(({ skippedFault }) => skippedFault !== undefined)
+    ? runs[0]!.skippedFault
+    : tooFew && `all runs together have ${requests} requests, and this percentile needs ${tooFew.required}`;
+  if (untested !== undefined) return { ...measured, status: "unknown", reason: untested };
+  const isNearLimit =
+    limit !== undefined && Math.abs(values[worst]! - limit) < CLOSE_MARGIN * magnitudeOf(criterion, limit);
+  return { ...measured, status, isClose: isNearLimit || observations[worst]!.verdict !== "valid" };
+}
+
+/** Returns a run's value, or the lower bound of a value that is missing or only possibly infinite. */
+function lowValueOf({ value, bounds }: Observation): number | undefined {
+  return Number.isFinite(value) ? value! : (bounds?.[0] ?? value ?? undefined);
+}
+
+function meanOf(criterion: Criterion, values: readonly number[], confidence: number): SampleMean | undefined {
+  if (values.includes(Infinity)) return { value: Infinity };
+  if (isBinary(criterion))
+    return proportionInterval(values.filter(Boolean).length, values.length, confidence);
+  return clampInterval(sampleMean(createTally(values), confidence), 0, maxOf(criterion));
+}
+
+function statusOf(
+  criterion: Criterion,
+  { observations, estimate, isLowerBound, tooFew }: Outcome,
+): RequirementStatus {
+  const [passed, failed] = ["valid", "invalid"].map(
+    (verdict) => observations.filter((one) => one.verdict === verdict).length,
+  ) as [number, number];
+  if (passed === observations.length) return "met";
+  if (failed === 0) return "unknown";
+  if (failed === observations.length || !limitsAverage(criterion)) return "missed";
+  const { limit = 0, isHigherBetter } = criterion;
+  const { low, high } = estimate ?? {};
+  if (isHigherBetter ? (high ?? Infinity) < limit && !isLowerBound : (low ?? 0) > limit) return "missed";
+  // A percentile is infinite if slightly too many requests fail, so that one such run says little about the others.
+  if (estimate?.value === Infinity && (passed === 0 || !/ p[\d.]+\b/.test(criterion.metric!)))
+    return "missed";
+  if (passed + failed < observations.length) return "unknown";
+  const isWithin = isHigherBetter
+    ? (low ?? 0) > limit
+    : (high ?? Infinity) < limit && !isLowerBound && !tooFew;
+  return isWithin ? "met" : "borderline";
+}
+
+/** How a design compares with a reference on one criterion. */
+export interface Comparison {
+  /** `same` means equal in every run, and `noise` that the confidence interval of the difference contains 0. */
+  readonly order: "better" | "worse" | "same" | "noise" | "unknown";
+  /** The design's mean minus the reference's, if both are finite. */
+  readonly difference?: SampleMean | undefined;
+}
+
+/** Compares two designs seed by seed (common random numbers; Law, Simulation Modeling and Analysis, §11.2). */
+export function compareOutcomes(
+  criterion: Criterion,
+  reference: Outcome,
+  other: Outcome,
+  confidence: number,
+): Comparison {
+  const sides = [reference, other];
+  if (other.observations.length < MIN_COMPARED_SEEDS || sides.some(({ tooFew }) => tooFew))
+    return { order: "unknown" };
+  const pairs = other.observations.map((one, at) => [reference.observations[at]!, one] as const);
+  const orderOf = ({ value, low = value, high = value }: SampleMean): Comparison["order"] => {
+    if (low === 0 && high === 0) return "same";
+    if (low <= 0 && high >= 0) return "noise";
+    return low > 0 === criterion.isHigherBetter ? "better" : "worse";
+  };
+  if (sides.every(({ estimate, isLowerBound }) => Number.isFinite(estimate?.value) && !isLowerBound)) {
+    const valueOf = (one: Observation) => ({ value: lowValueOf(one)!, bounds: one.bounds });
+    // Outcomes that differ in every run are significant, although an exact interval for so few runs contains 0.
+    const difference = isBinary(criterion)
+      ? differenceInterval(
+          pairs.map(([a, b]) => [a.value!, b.value!]),
+          confidence,
+        )!
+      : (differenceOf(
+          criterion.metric!,
+          pairs.map(([a, b]) => [valueOf(a), valueOf(b)]),
+          confidence,
+        ) as SampleMean);
+    // Likewise, a design that is perfect in every run, such as one that loses no data, differs from one that never is.
+    const ideal = criterion.isHigherBetter ? maxOf(criterion) : 0;
+    const isIdeal = ({ value, bounds }: Observation): boolean =>
+      (bounds ?? [value]).every((end) => end === ideal);
+    const isShort = ({ value, bounds }: Observation): boolean =>
+      (bounds ?? [value]).every((end) => end !== ideal);
+    if (pairs.every(([a, b]) => isIdeal(a) && isShort(b))) return { order: "worse", difference };
+    if (pairs.every(([a, b]) => isShort(a) && isIdeal(b))) return { order: "better", difference };
+    return { order: orderOf(difference), difference };
+  }
+  // Without finite means, only the sign of each difference is known, if that.
+  const rangeOf = ({ value, bounds }: Observation) =>
+    bounds ?? (value === null ? [0, Infinity] : [value, value]);
+  const signs = pairs.map((pair) => {
+    const [a, b] = pair.map(rangeOf) as [readonly [number, number], readonly [number, number]];
+    return Number(b[0] > a[1]) - Number(b[1] < a[0]);
+  });
+  const sign = sampleMean(createTally(signs), confidence)!;
+  const order = orderOf(sign);
+  if (order === "same")
+    return { order: pairs.flat().every((one) => rangeOf(one)[0] === Infinity) ? order : "unknown" };
+  const [before, after] = sides.map(
+    ({ observations }) => observations.filter((one) => rangeOf(one)[1] === Infinity).length,
+  );
+  return { order: order === "noise" || sign.value * (after! - before!) < 0 ? "unknown" : order };
+}
+
+/** Returns whether the runs show that a design is at least as good as a reference, or practically so. */
+export function isNoWorse(
+  criterion: Criterion,
+  reference: Outcome,
+  other: Outcome,
+  confidence: number,
+): boolean {
+  if (reference.status === "met" && other.status !== "met") return false;
+  const { order, difference } = compareOutcomes(criterion, reference, other, confidence);
+  if (order !== "noise") return order === "better" || order === "same";
+  const loss = criterion.isHigherBetter ? -difference!.value : difference!.value;
+  return loss <= EQUIVALENCE_MARGIN * magnitudeOf(criterion, reference.estimate!.value);
+}
+
+/**
+ * Returns the arc elasticity of a metric: its relative change, divided by that of a setting. Both changes are relative
+ * to the midpoint (Allen 1934). The interval is that of a ratio estimator. Returns undefined unless all values are finite.
+ */
+export function elasticityOf(
+  low: Outcome,
+  high: Outcome,
+  relativeStep: number,
+  confidence: number,
+): SampleMean | undefined {
+  if (![low, high].every(({ estimate, isLowerBound }) => Number.isFinite(estimate?.value) && !isLowerBound))
+    return undefined;
+  const pairs = low.observations.map(
+    (one, at) => [lowValueOf(one)!, lowValueOf(high.observations[at]!)!] as const,
+  );
+  const middle = createMoments(pairs.flat()).mean;
+  const ratio = (high.estimate!.value - low.estimate!.value) / middle;
+  const values = pairs.map(([a, b]) => (ratio + (b - a - (ratio * (a + b)) / 2) / middle) / relativeStep);
+  return middle === 0 ? undefined : sampleMean(createTally(values), confidence);
+}
+
+/** Returns the confidence at which each of `count` comparisons must hold for all to hold at `confidence` (Bonferroni). */
+export function perComparison(confidence: number, count: number): number {
+  return 1 - (1 - confidence) / Math.max(1, count);
+}

@@ -1,0 +1,439 @@
+/** Validates a scenario's `study`, and lists the configurations to run. */
+import {
+  err,
+  firstErrors,
+  formatFaultLabel,
+  formatInputError,
+  groupBy,
+  ok,
+  unknownName,
+  withoutKeys,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
+import {
+  defaultAt,
+  findParam,
+  findSettingConflicts,
+  formatPath,
+  locatePath,
+  parsePath,
+  plannedFaults,
+  readYaml,
+  settablePaths,
+  startsWith,
+  toSettingTexts,
+  valueAtPath,
+  warningsOf,
+  type Scenario,
+} from "../../scenario/index.ts";
+import { parseCombination, parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+import { parseSearchCondition } from "../threshold/condition.ts";
+import { criteriaOf, type Criterion } from "./criteria.ts";
+
+/** A validated study, as plain data. */
+export interface StudyPlan {
+  readonly title: string;
+  readonly question?: string | undefined;
+  /** The name of the chosen candidate, if it is among `candidates`. */
+  readonly decision?: string | undefined;
+  readonly seeds: number;
+  readonly candidates: readonly StudyCandidate[];
+  readonly scenarios: readonly QualityScenario[];
+  /** The configurations, by candidate and then by quality scenario. */
+  readonly cells: readonly (readonly StudyCell[])[];
+  readonly warnings: readonly string[];
+}
+
+export interface StudyCandidate {
+  readonly name: string;
+  readonly description?: string | undefined;
+  readonly set: SweepSet;
+}
+
+/** A stimulus, an environment and the required response (Kazman, Klein & Clements, ATAM, CMU/SEI-2000-TR-004). */
+export interface QualityScenario {
+  readonly name: string;
+  readonly description?: string | undefined;
+  /** The environment, unless a candidate overrides it. */
+  readonly set: SweepSet;
+  /** Descriptions of the faults, and the duration of a run, for the first candidate. */
+  readonly faults: readonly string[];
+  readonly untilUs: number;
+  readonly criteria: readonly Criterion[];
+  /** The settings that make a run evaluate the criteria. See `criteriaOf`. */
+  readonly evaluation: SweepSet;
+  readonly maximized: readonly string[];
+}
+
+/** One candidate in one quality scenario. */
+export interface StudyCell {
+  /** The settings of its runs. They report the metrics of the criteria. */
+  readonly set: SweepSet;
+  readonly perturbations: readonly Perturbation[];
+}
+
+/** Two values of a setting, close to the one that a cell has. */
+export interface Perturbation {
+  readonly setting: string;
+  readonly values: readonly [low: string, high: string];
+  /** The difference between the values, divided by their mean. */
+  readonly relativeStep: number;
+}
+
+type Study = NonNullable<Scenario["document"]["study"]>;
+type Path = Parameters<typeof formatPath>[0];
+
+/** A setting, and the key of the study that it comes from. */
+interface Located {
+  readonly setting: SweepSet[number];
+  readonly at: Path;
+}
+
+/** The settings that a study controls, each with the reason. */
+const RESERVED = {
+  seed: "a study runs every design with the seeds 1 to `study.seeds`",
+  claims: "a study evaluates `require` instead",
+  metrics: "a study reports the metrics in `require`, `minimize` and `maximize`",
+};
+
+/** The relative change of a setting under `sensitivity`, in each direction. */
+const STEP = 0.05;
+
+/**
+ * Validates every candidate in every quality scenario, without running any.
+ *
+ * @param only - The names of the candidates to include. Default: all.
+ */
+export function planStudy(
+  source: SweepSource,
+  only: readonly string[] = [],
+): Result<StudyPlan, readonly InputError[]> {
+  const base = parseCombination(source, []);
+  if (!base.ok) return base;
+  const { study } = base.value.document;
+  if (study === undefined) {
+    const problem =
+      'the scenario has no `study`. Add one, such as study: { require: "metric(latency p99) < 200ms" }, and list designs under its `candidates`';
+    return err([{ file: source.file, line: 0, column: 0, problem }]);
+  }
+  return new Planner(source, base.value, study).plan(only);
+}
+
+class Planner {
+  readonly #source: SweepSource;
+  readonly #base: Scenario;
+  readonly #study: Study;
+  readonly #yaml: ReturnType<typeof readYaml>;
+  /** The errors, by their text without the cell in which they first occurred. */
+  readonly #errors = new Map<string, InputError>();
+  readonly #warnings: { readonly text: string; readonly cell: string }[] = [];
+  /** The settings from the command line, and those under `sensitivity`, that affect some cell. */
+  readonly #effective = new Set<SweepSet[number] | string>();
+
+  constructor(source: SweepSource, base: Scenario, study: Study) {
+    this.#source = source;
+    this.#base = base;
+    this.#study = study;
+    this.#yaml = readYaml(source.text, source.file);
+  }
+
+  plan(only: readonly string[]): Result<StudyPlan, readonly InputError[]> {
+    const { question, decision, seeds, scenarios } = this.#study;
+    this.#checkNames(only);
+    const names = Object.keys(this.#study.candidates).filter(
+      (name) => only.length === 0 || only.includes(name),
+    );
+    const planned = names.map((candidate) =>
+      Object.keys(scenarios).map((name) => this.#planCell(candidate, name)),
+    );
+    if (this.#errors.size === 0 && only.length === 0) this.#checkEffects();
+    if (this.#errors.size > 0)
+      return err(
+        firstErrors([...this.#errors.values()].sort((a, b) => a.line - b.line || a.column - b.column)),
+      );
+    const cellCount = planned.flat().length;
+    return ok({
+      title: this.#base.title,
+      question,
+      decision: names.find((name) => name === decision),
+      seeds,
+      candidates: names.map((name) => ({
+        name,
+        description: this.#study.candidates[name]!.description,
+        set: this.#designOf(name).map(({ setting }) => setting),
+      })),
+      scenarios: planned[0]!.map((one) => one!.scenario),
+      cells: planned.map((row) => row.map((one) => one!.cell)),
+      warnings: Array.from(
+        groupBy(this.#warnings, ({ text }) => text),
+        ([text, [first, ...others]]) =>
+          others.length + 1 === cellCount
+            ? text
+            : `${first!.cell}${others.length === 0 ? "" : ` and ${others.length} more`}: ${text}`,
+      ),
+    });
+  }
+
+  #checkNames(only: readonly string[]): void {
+    const { candidates, scenarios, decision } = this.#study;
+    const names = Object.keys(candidates);
+    const check = (name: string, location: () => Pick<InputError, "file" | "line" | "column">): void => {
+      if (!names.includes(name)) this.#report(unknownName(location(), "candidate", name, names));
+    };
+    for (const name of only) check(name, () => ({ file: "--candidate", line: 0, column: 0 }));
+    if (decision !== undefined) check(decision, () => this.#locate(["decision"]));
+    for (const [scenario, { overrides = {} }] of Object.entries(scenarios))
+      for (const name of Object.keys(overrides))
+        check(name, () => this.#locate(["scenarios", scenario, "overrides", name]));
+    for (const error of findSettingConflicts(this.#source, { reserved: RESERVED })) this.#report(error);
+  }
+
+  #checkEffects(): void {
+    for (const setting of this.#source.set)
+      if (!this.#effective.has(setting)) {
+        const problem = "this would have no effect: the study overrides it in every run";
+        this.#report({ file: `--set ${setting[0]}`, line: 0, column: 0, problem });
+      }
+    for (const [index, name] of this.#study.sensitivity.entries()) {
+      if (this.#effective.has(name)) continue;
+      const names = [...this.#base.params.map((param) => param.name), ...settablePaths(this.#base.written)];
+      const { nearest, ...error } = unknownName(this.#locate(["sensitivity", index]), "setting", name, names);
+      this.#report({
+        ...error,
+        ...(nearest !== undefined && nearest !== name && { nearest }),
+        problem: `"${name}" must be a setting whose value is a positive number, duration, rate or size that can be varied`,
+        accepted: [],
+      });
+    }
+  }
+
+  #designOf(candidate: string): Located[] {
+    const entry = this.#study.candidates[candidate]!;
+    const at = ["candidates", candidate];
+    return [
+      ...locate(withoutKeys(entry, ["description", "with"]), at),
+      ...locate(entry.with, [...at, "with"]),
+    ];
+  }
+
+  /** Returns undefined if the cell is invalid. */
+  #planCell(candidate: string, name: string): { cell: StudyCell; scenario: QualityScenario } | undefined {
+    const quality = this.#study.scenarios[name]!;
+    const override = Object.hasOwn(quality.overrides ?? {}, candidate) ? quality.overrides![candidate]! : {};
+    const pathOf = (key: "with" | "faults"): Path =>
+      override[key] === undefined
+        ? ["scenarios", name, key]
+        : ["scenarios", name, "overrides", candidate, key];
+    const where = `"${candidate}" in "${name}"`;
+    const design = this.#designOf(candidate);
+    const environment = locate(override.with ?? quality.with, pathOf("with"));
+    const settings = [...design, ...environment];
+    if (!this.#checkOverlaps(design, environment)) return undefined;
+    const configured = this.#parse(settings, where);
+    if (configured === undefined) return undefined;
+    const faults = override.faults ?? quality.faults ?? [];
+    if (faults.length > 0) {
+      const setting = ["faults", JSON.stringify([...configured.writtenFaults, ...faults])] as const;
+      settings.push({ setting, at: pathOf("faults") });
+    }
+    const stimulated = faults.length === 0 ? configured : this.#parse(settings, where);
+    const evaluated = stimulated && this.#parseCriteria(settings, name, where);
+    if (stimulated === undefined || evaluated === undefined) return undefined;
+    const { scenario, evaluation, maximized } = evaluated;
+    const criteria = criteriaOf(scenario, maximized).map(({ criterion }) => criterion);
+    for (const text of warningsOf(scenario, { recordsLeast: true }))
+      this.#warnings.push({ text, cell: where });
+    const metrics = Array.from(new Set(criteria.flatMap(({ metric }) => metric ?? [])));
+    const set: SweepSet = [...settings.map(({ setting }) => setting), ...evaluationOf([], metrics)];
+    const perturbations = this.#study.sensitivity.flatMap((setting) => {
+      const found = this.#perturb(setting, scenario, set);
+      const text = `The sensitivity to ${setting} is not measured, because it has no value that can be varied.`;
+      if (found.length === 0) this.#warnings.push({ text, cell: where });
+      return found;
+    });
+    return {
+      cell: { set, perturbations },
+      scenario: {
+        name,
+        description: quality.description,
+        set: toSettingTexts(quality.with ?? {}),
+        faults: plannedFaults(scenario, "1").flatMap(({ disabled, text }) =>
+          disabled ? [] : formatFaultLabel(text),
+        ),
+        untilUs: scenario.untilUs,
+        criteria,
+        evaluation,
+        maximized,
+      },
+    };
+  }
+
+  /** Returns whether the settings leave each other, and those that the study controls, in effect. */
+  #checkOverlaps(design: readonly Located[], environment: readonly Located[]): boolean {
+    const pathOf = ([name]: SweepSet[number]): Path => this.#resolve(name);
+    const all = [...design, ...environment];
+    const problems = all.flatMap(({ setting, at }, index) => {
+      const path = pathOf(setting);
+      const reason = Object.entries({ ...RESERVED, study: "a study cannot change itself" }).find(
+        ([key]) => key === path[0],
+      )?.[1];
+      const later = all.slice(index + 1).find((other) => startsWith(path, pathOf(other.setting)));
+      const cause = reason ?? (later && `${formatPath(["study", ...later.at])} overrides it`);
+      return cause === undefined
+        ? []
+        : { ...this.#locate(at), problem: `${setting[0]} would have no effect: ${cause}` };
+    });
+    for (const problem of problems) this.#report(problem);
+    for (const common of this.#source.set)
+      if (!all.some(({ setting }) => startsWith(pathOf(common), pathOf(setting))))
+        this.#effective.add(common);
+    return problems.length === 0;
+  }
+
+  #parseCriteria(settings: readonly Located[], name: string, where: string) {
+    const listOf = (key: "require" | "minimize" | "maximize") => [
+      ...this.#study.scenarios[name]![key].map((text, index) => ({
+        text,
+        at: ["scenarios", name, key, index],
+      })),
+      ...this.#study[key].map((text, index) => ({ text, at: [key, index] })),
+    ];
+    const [requirements, maximized] = [listOf("require"), listOf("maximize")];
+    const metrics = [...maximized, ...listOf("minimize"), ...this.#defaultCost(name)];
+    const textsOf = (list: typeof metrics): string[] => Array.from(new Set(list.map(({ text }) => text)));
+    const both = listOf("minimize").find(({ text }) => textsOf(maximized).includes(text));
+    if (both !== undefined || requirements.length + metrics.length === 0) {
+      const problem = both
+        ? `"${both.text}" cannot be both minimized and maximized`
+        : `the scenario "${name}" needs \`require\`, \`minimize\` or \`maximize\``;
+      return void this.#report({ ...this.#locate(both?.at ?? ["scenarios", name]), problem });
+    }
+    const evaluation = evaluationOf(textsOf(requirements), textsOf(metrics));
+    const parsed = parseVariant(this.#source, [...settings.map(({ setting }) => setting), ...evaluation]);
+    if (parsed.ok) return { scenario: parsed.value, evaluation, maximized: textsOf(maximized) };
+    // Parse each criterion on its own to locate the errors.
+    for (const { text, at } of requirements) this.#parse(settings, where, evaluationOf([text], []), at);
+    for (const { text, at } of metrics) this.#parse(settings, where, evaluationOf([], [text]), at);
+    if (this.#errors.size === 0) this.#parse(settings, where, evaluation, ["scenarios", name]);
+    return undefined;
+  }
+
+  /** A study with prices compares the cost in its first scenario, unless it says where to measure it. */
+  #defaultCost(name: string): { text: string; at: Path }[] {
+    const { scenarios } = this.#study;
+    const isStated = [this.#study, ...Object.values(scenarios)].some(({ require, minimize }) =>
+      [...require, ...minimize].some((text) => /(^|metric\()\s*[a-z-]*\bcost\b/.test(text)),
+    );
+    const hasPrices = this.#base.document.prices !== undefined;
+    return hasPrices && !isStated && name === Object.keys(scenarios)[0] ? [{ text: "cost", at: [] }] : [];
+  }
+
+  /**
+   * Parses the scenario with some settings, and reports each error at the key of the study that causes it.
+   *
+   * @param evaluation - Replaces the scenario's claims and metrics, which a candidate can make invalid.
+   */
+  #parse(
+    settings: readonly Located[],
+    where: string,
+    evaluation = evaluationOf([], []),
+    evaluationAt: Path = [],
+  ): Scenario | undefined {
+    const all = [...settings, ...evaluation.map((setting) => ({ setting, at: evaluationAt }))];
+    const set = all.map(({ setting }) => setting);
+    const parsed = parseVariant(this.#source, set);
+    if (parsed.ok) return parsed.value;
+    const values = ` (with ${set.map((one) => one.join("=")).join(" ")})`;
+    for (const error of parsed.error) {
+      const cause = all.findLast(({ setting: [name] }) =>
+        [name, formatPath(this.#resolve(name))].some((key) => error.file.startsWith(`--set ${key}=`)),
+      );
+      const problem = error.problem.replace(values, "");
+      this.#report({ ...error, ...(cause && this.#locate(cause.at)), problem }, where);
+    }
+    return undefined;
+  }
+
+  /** Returns the values between which a setting's effect is measured, unless the cell has no such setting. */
+  #perturb(setting: string, { written }: Scenario, set: SweepSet): Perturbation[] {
+    const path = this.#resolve(setting);
+    const hasOwner =
+      path.length <= 2 || path[0] === "network" || valueAtPath(written, path.slice(0, 2)) !== undefined;
+    const value = valueAtPath(written, path) ?? (hasOwner ? defaultAt(path, written) : undefined);
+    if (typeof value !== "string" && typeof value !== "number") return [];
+    const text = String(value);
+    const options: Perturbation[] = [
+      { setting, values: [scaleValue(text, 1 - STEP), scaleValue(text, 1 + STEP)], relativeStep: 2 * STEP },
+    ];
+    if (Number.isInteger(value) && Number(value) > 0) {
+      const [count, step] = [Number(value), Math.round(STEP * Number(value))];
+      for (const [low, high] of [
+        [count - step, count + Math.max(1, step)],
+        [count - 1, count],
+      ] as const)
+        options.push({
+          setting,
+          values: [`${low}`, `${high}`],
+          relativeStep: (2 * (high - low)) / (low + high),
+        });
+    }
+    const valid = options.find(
+      ({ values }) =>
+        values[0] !== values[1] &&
+        values.every((one) => parseVariant(this.#source, [...set, [setting, one]]).ok),
+    );
+    if (valid !== undefined) this.#effective.add(setting);
+    return valid === undefined ? [] : [valid];
+  }
+
+  #resolve(name: string): Path {
+    return parsePath(findParam(this.#base.params, name)?.path ?? name) ?? [name];
+  }
+
+  #locate(path: Path): Pick<InputError, "file" | "line" | "column"> {
+    const position = this.#yaml.ok
+      ? locatePath(this.#yaml.value, ["study", ...path], { part: "key" })
+      : undefined;
+    return { file: this.#source.file, line: 0, column: 0, ...position };
+  }
+
+  #report(error: InputError, where?: string): void {
+    const key = formatInputError({ ...error, accepted: [] });
+    if (!this.#errors.has(key))
+      this.#errors.set(
+        key,
+        where === undefined ? error : { ...error, problem: `${error.problem} (${where})` },
+      );
+  }
+}
+
+function locate(settings: Readonly<Record<string, unknown>> = {}, at: Path): Located[] {
+  return toSettingTexts(settings).map((setting) => ({ setting, at: [...at, setting[0]] }));
+}
+
+function evaluationOf(requirements: readonly string[], metrics: readonly string[]): SweepSet {
+  const claims = requirements.map(parseSearchCondition).map(({ kind, text }) => ({
+    description: text,
+    expect: kind === "metric" && text === "recovered" ? `metric(${text}) == 1` : text,
+  }));
+  return [
+    ["claims", JSON.stringify(claims)],
+    ["metrics", JSON.stringify(metrics)],
+  ];
+}
+
+/** The numbers that determine the size of a value: the rates of a load curve, or the durations of a distribution. */
+const SCALED_NUMBERS = [
+  /\d+(?:\.\d+)?(?=\s*[A-Za-z]*\/[a-z])/g,
+  /\d+(?:\.\d+)?(?=\s*(?:[µunm]?s|min|h|d)\b)/g,
+  /^\d+(?:\.\d+)?(?:e-?\d+)?(?=\s*(?:%|[A-Za-z]*B)?$)/g,
+];
+
+/** Multiplies a setting's value by a factor. Returns other text unchanged. */
+function scaleValue(text: string, factor: number): string {
+  const pattern = SCALED_NUMBERS.find((one) => text.search(one) >= 0);
+  return pattern
+    ? text.replaceAll(pattern, (number) => String(Number((factor * Number(number)).toPrecision(12))))
+    : text;
+}

@@ -1,0 +1,152 @@
+/** The text of a study's matrix, which the CLI, the web app and the reports share. */
+import { formatList, formatNumber, formatTime, pluralize, toPercent } from "../../base/index.ts";
+import { levelsOf, weakerThan } from "../../checkers/index.ts";
+import {
+  checkVerdictsOf,
+  isBinary,
+  type Observation,
+  type Outcome,
+  type RankedOutcome,
+  type SampleMean,
+  type StudyColumn,
+  type StudyPlan,
+  type StudyResult,
+  type StudyRun,
+} from "../../experiments/index.ts";
+import { isFractionMetric, isSelfCheck } from "../../scenario/index.ts";
+import { formatEstimateCells, formatMetric, halfWidthOf } from "../../session/index.ts";
+import type { RunRef } from "../document.ts";
+
+/** Returns the run of a cell that has the given index among its seeds. */
+export function runOf({ plan }: StudyResult, candidate: number, scenario: number, index: number): RunRef {
+  return { set: plan.cells[candidate]![scenario]!.set, seed: String(index + 1), atUs: 0 };
+}
+
+/** Returns the mean of a criterion and its confidence interval, such as `25.1 ms` and `24.2 to 26.0`. Either can be missing. */
+export function formatOutcome(column: StudyColumn, outcome: Outcome): [value: string, interval: string] {
+  const { observations, estimate, isLowerBound, tooFew } = outcome;
+  const count = (value: number | null): number => observations.filter((one) => one.value === value).length;
+  const ofRuns = (part: number): string => `${part} of ${pluralize(observations.length, "run")}`;
+  if (isBinary(column)) return [ofRuns(count(1)), count(null) === 0 ? "" : `${count(null)} unknown`];
+  if (estimate === undefined)
+    return ["no value", count(null) < observations.length ? `in ${ofRuns(count(null))}` : ""];
+  if (estimate.value === Infinity)
+    return ["unbounded", count(Infinity) < observations.length ? `in ${ofRuns(count(Infinity))}` : ""];
+  if (isLowerBound) return [`at least ${formatMetric(column.metric!, estimate.value)}`, ""];
+  if (tooFew !== undefined)
+    return [`about ${formatMetric(column.metric!, estimate.value)}`, "too few requests"];
+  return formatMean(column.metric!, estimate);
+}
+
+/** Returns the value of a criterion in one run. */
+export function formatObservation({ metric }: StudyColumn, { value, bounds, verdict }: Observation): string {
+  if (metric === undefined) return { valid: "met", invalid: "missed", unknown: "unknown" }[verdict!];
+  if (value === null)
+    return bounds === undefined ? "no value" : `at least ${formatMetric(metric, bounds[0])}`;
+  return value === Infinity ? "unbounded" : formatMetric(metric, value);
+}
+
+function formatMean(metric: string, { value, low = value, high = value }: SampleMean): [string, string] {
+  return halfWidthOf(low, high) === 0
+    ? [formatMetric(metric, value), ""]
+    : formatEstimateCells(metric, { value, low, high });
+}
+
+/** Joins a value and its interval, as in `25.1 ms (24.2 to 26.0)`. */
+export function withInterval([value, interval]: readonly [string, string]): string {
+  return interval === "" ? value : `${value} (${interval})`;
+}
+
+/** Returns whether a requirement is met, such as `missed in 2 of 10 runs`. It is empty for a metric without a limit. */
+export function formatStatus({ status, observations }: Outcome): string {
+  const failed = observations.filter(({ verdict }) => verdict === "invalid").length;
+  if (status === undefined || failed === 0 || failed === observations.length) return status ?? "";
+  const runs = `missed in ${failed} of ${observations.length} runs`;
+  return status === "missed" ? runs : `${status === "met" ? "met on average" : status}, ${runs}`;
+}
+
+/** Compares an outcome with the best one, such as `within the noise of async`. It is empty if nothing is known. */
+export function formatVersusBest(column: StudyColumn, { versusBest }: RankedOutcome): string {
+  if (versusBest === undefined) return "";
+  const { name, order, difference } = versusBest;
+  if (order === "unknown" || order === "better") return "";
+  if (order !== "worse") return `${order === "same" ? "the same as" : "within the noise of"} ${name}`;
+  if (difference === undefined || isBinary(column)) return `worse than ${name}`;
+  const { value, low = value, high = value } = difference;
+  if (low <= 0 && high >= 0) return `worse than ${name} in every run`;
+  const size = value < 0 ? { value: -value, low: -high, high: -low } : difference;
+  const [amount, interval] = formatMean(column.metric!, size);
+  const text = isFractionMetric(column.metric!)
+    ? withInterval([amount.replace("%", " percentage points"), interval.replace("%", "")])
+    : withInterval([amount, interval]);
+  return `${text} ${value < 0 ? "less" : "more"} than ${name}`;
+}
+
+export function formatElasticity({ value, low = value, high = value }: SampleMean): string {
+  const format = (number: number): string =>
+    formatNumber(Number(number.toPrecision(Math.abs(number) < 1 ? 2 : 3)));
+  return withInterval([
+    format(value),
+    format(low) === format(high) ? "" : `${format(low)} to ${format(high)}`,
+  ]);
+}
+
+/** Names a criterion, and its quality scenario if there are several. */
+export function columnLabel({ plan }: StudyResult, column: StudyColumn, text = column.label): string {
+  return plan.scenarios.length === 1 ? text : `${text} in "${plan.scenarios[column.scenario]!.name}"`;
+}
+
+/** Returns the description of a quality scenario, or else its settings and faults. */
+export function describeScenario({
+  description,
+  set,
+  faults,
+  untilUs,
+}: StudyPlan["scenarios"][number]): string {
+  const conditions = [...set.map((setting) => setting.join(": ")), ...faults];
+  const text =
+    description ?? (conditions.length === 0 ? "No changes or faults." : `${formatList(conditions, "; ")}.`);
+  return `${text} Each run lasts ${formatTime(untilUs)}.`;
+}
+
+/** The outcome of the scenario's own `checks` in one cell. */
+export interface CellChecks {
+  /** Set if several consistency models are checked: the strongest ones that held in every run. */
+  readonly consistency?: string;
+  /** The other checks that some run violated. */
+  readonly violated: readonly string[];
+}
+
+export function checksOf(runs: readonly StudyRun[]): CellChecks {
+  const verdicts = checkVerdictsOf(runs);
+  const [levels = []] = (["objects", "transactions"] as const)
+    .map((family) => levelsOf(family))
+    .toSorted(
+      (a, b) =>
+        b.filter(({ name }) => verdicts.has(name)).length - a.filter(({ name }) => verdicts.has(name)).length,
+    );
+  const checked = levels.filter(({ name }) => verdicts.has(name));
+  const ranked = checked.length < 2 ? [] : checked;
+  const violated = Array.from(verdicts).flatMap(([name, verdict]) =>
+    verdict === "invalid" && (isSelfCheck(name) || !ranked.some((level) => level.name === name)) ? name : [],
+  );
+  if (ranked.length === 0) return { violated };
+  const held = ranked.filter(({ name }) => verdicts.get(name) === "valid");
+  const implied = new Set(held.flatMap(({ name }) => weakerThan(levels, name)));
+  const strongest = held.flatMap(({ name }) => (implied.has(name) ? [] : name));
+  const isOpen = ranked.some(({ name }) => verdicts.get(name) === "unknown" && !implied.has(name));
+  const consistency =
+    strongest.length === 0
+      ? isOpen
+        ? "unknown"
+        : "none"
+      : `${isOpen ? "at least " : ""}${strongest.join(", ")}`;
+  return { consistency, violated };
+}
+
+/** States the number of runs and the confidence level. */
+export function describeMethod({ seeds, confidence }: StudyResult): string {
+  return seeds === 1
+    ? "Each value is from one run, so it has no confidence interval."
+    : `Each value is the mean of ${seeds} runs with the same seeds for all designs, with its ${toPercent(confidence)}% confidence interval. A value without an interval was the same in every run.`;
+}

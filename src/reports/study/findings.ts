@@ -1,0 +1,287 @@
+/** The conclusions of a study, as sentences that the CLI, the web app and the reports share. */
+import { formatList, formatWordList, groupBy, pluralize } from "../../base/index.ts";
+import {
+  isBinary,
+  MIN_COMPARED_SEEDS,
+  type CandidateResult,
+  type CriterionEffect,
+  type SensitivityPoint,
+  type StudyResult,
+} from "../../experiments/index.ts";
+import { worstVerdict, type Verdict } from "../../scenario/index.ts";
+import type { RunRef } from "../document.ts";
+import {
+  checksOf,
+  columnLabel,
+  formatElasticity,
+  formatObservation,
+  formatOutcome,
+  formatStatus,
+  runOf,
+  withInterval,
+} from "./cell-text.ts";
+
+/** A statement in plain text, and a run that shows it. */
+export interface Finding {
+  /** The index of the candidate that it is about. */
+  readonly candidate: number;
+  readonly text: string;
+  readonly run: RunRef;
+}
+
+/** A design decision or setting, and its effects. */
+export interface PointFinding {
+  readonly title: string;
+  readonly effects: readonly (Finding & Pick<CriterionEffect, "isBetter" | "elasticity">)[];
+}
+
+export interface StudyFindings {
+  /** Whether the chosen candidates meet every requirement or, if none is chosen, whether any candidate does. */
+  readonly verdict: Verdict;
+  readonly headline: string;
+  /** Sentences about the Pareto front. It is empty if the candidates cannot be compared. */
+  readonly front: readonly string[];
+  /** The changes that improve some criteria and harm others. */
+  readonly tradeOffPoints: readonly PointFinding[];
+  /** The other changes that have a significant effect. */
+  readonly sensitivityPoints: readonly PointFinding[];
+  readonly risks: readonly Finding[];
+  readonly notes: readonly string[];
+}
+
+/** @param chosen - The candidates that must meet every requirement. Default: the study's `decision`, if it has one. */
+export function findingsOf(result: StudyResult, chosen: readonly string[] = []): StudyFindings {
+  const names = chosen.length > 0 ? chosen : [result.plan.decision ?? []].flat();
+  const points = result.points.filter(({ effects }) => effects.length > 0);
+  return {
+    ...conclude(result, names),
+    front: describeFront(result),
+    tradeOffPoints: points.filter(isTradeOff).map((point) => describePoint(result, point)),
+    sensitivityPoints: points
+      .filter((point) => !isTradeOff(point))
+      .map((point) => describePoint(result, point)),
+    risks: result.candidates.flatMap((_, candidate) => risksOf(result, candidate)),
+    notes: notesOf(result),
+  };
+}
+
+function isTradeOff({ effects }: SensitivityPoint): boolean {
+  return new Set(effects.map(({ isBetter }) => isBetter)).size > 1;
+}
+
+const quote = ({ name }: { readonly name: string }): string => `"${name}"`;
+
+function listOf(candidates: readonly { readonly name: string }[]): string {
+  return candidates.length > 5 ? formatList(candidates.map(quote)) : formatWordList(candidates.map(quote));
+}
+
+function conclude(
+  result: StudyResult,
+  chosen: readonly string[],
+): Pick<StudyFindings, "verdict" | "headline"> {
+  const { candidates, columns } = result;
+  if (!columns.some(({ isRequired }) => isRequired))
+    return {
+      verdict: "valid",
+      headline: `A comparison of ${pluralize(candidates.length, "candidate")}, without requirements.`,
+    };
+  const describe = ({ name, verdict, outcomes }: CandidateResult): string => {
+    const subject = candidates.length === 1 && name === "as written" ? "The design" : `"${name}"`;
+    const labels = (...statuses: string[]): string =>
+      formatList(
+        columns.flatMap((column, at) =>
+          statuses.includes(outcomes[at]!.status ?? "") ? columnLabel(result, column) : [],
+        ),
+        "; ",
+      );
+    if (verdict === "valid") return `${subject} meets every requirement.`;
+    return verdict === "invalid"
+      ? `${subject} misses ${labels("missed")}.`
+      : `${subject} is not shown to meet ${labels("borderline", "unknown")}.`;
+  };
+  const tested = candidates.filter(({ name }) => candidates.length === 1 || chosen.includes(name));
+  if (tested.length > 0)
+    return {
+      verdict: worstVerdict(tested.map(({ verdict }) => verdict)),
+      headline: tested.map(describe).join(" "),
+    };
+  const [passing, open] = (["valid", "unknown"] as const).map((verdict) =>
+    candidates.filter((one) => one.verdict === verdict),
+  ) as [CandidateResult[], CandidateResult[]];
+  const undecided = open.length === 0 ? "" : ` The runs do not decide ${listOf(open)}.`;
+  if (passing.length === 0)
+    return open.length === 0
+      ? { verdict: "invalid", headline: "No candidate meets every requirement." }
+      : { verdict: "unknown", headline: `No candidate is shown to meet every requirement.${undecided}` };
+  const subject =
+    passing.length === candidates.length
+      ? "All candidates"
+      : `${open.length === 0 ? "Only " : ""}${listOf(passing)}`;
+  return {
+    verdict: "valid",
+    headline: `${subject} ${passing.length === 1 ? "meets" : "meet"} every requirement.${undecided}`,
+  };
+}
+
+function describeFront({ candidates, seeds }: StudyResult): string[] {
+  if (candidates.length < 2 || seeds < MIN_COMPARED_SEEDS) return [];
+  const front = candidates.filter(({ dominatedBy }) => dominatedBy.length === 0);
+  return [
+    `On the Pareto front: ${formatWordList(front.map((one) => quote(one) + (one.verdict === "invalid" ? " (misses a requirement)" : "")))}. No other candidate is shown to be better in one criterion and as good in the rest.`,
+    ...candidates
+      .filter((one) => !front.includes(one))
+      .map((one) => `${quote(one)} is dominated by ${listOf(one.dominatedBy.map((name) => ({ name })))}.`),
+  ];
+}
+
+function describePoint(result: StudyResult, point: SensitivityPoint): PointFinding {
+  const { candidates, columns } = result;
+  const { candidate } = point;
+  const own = quote(candidates[candidate]!);
+  const effects = point.effects
+    .toSorted((a, b) => Number(b.isBetter) - Number(a.isBetter))
+    .map((effect) => {
+      const { column: at, isBetter, before, after, values, elasticity } = effect;
+      const column = columns[at]!;
+      const [from, to] = [before, after].map((outcome) => formatOutcome(column, outcome)[0]);
+      const label = columnLabel(result, column, isBinary(column) ? column.label : column.metric);
+      const change = values === undefined ? "" : ` as it goes from ${values[0]} to ${values[1]}`;
+      const strength = elasticity === undefined ? "" : ` Elasticity: ${formatElasticity(elasticity)}.`;
+      const text = `${isBetter ? "Improves" : "Worsens"} ${label}: ${from!} → ${to!}${change}.${strength}`;
+      return { candidate, isBetter, elasticity, text, run: runAfter(result, point, effect) };
+    });
+  return {
+    title:
+      point.kind === "setting"
+        ? `Increasing ${point.setting}${candidates.length === 1 ? "" : ` in ${own}`}`
+        : `${own} instead of ${quote(candidates[point.reference]!)} (${formatList(point.settings)})`,
+    // Two requirements can limit the same metric.
+    effects: Array.from(groupBy(effects, ({ text }) => text).values(), ([first]) => first!),
+  };
+}
+
+function runAfter(
+  result: StudyResult,
+  point: SensitivityPoint,
+  { column, after, values }: CriterionEffect,
+  side: 0 | 1 = 1,
+): RunRef {
+  const run = runOf(result, point.candidate, result.columns[column]!.scenario, after.worst);
+  return point.kind === "setting" ? { ...run, set: [...run.set, [point.setting, values![side]]] } : run;
+}
+
+/** Returns the requirements that a candidate misses, nearly misses or is not shown to meet, and other causes for concern. */
+function risksOf(result: StudyResult, candidate: number): Finding[] {
+  const { outcomes, runs } = result.candidates[candidate]!;
+  const requirements = result.columns.flatMap((column, at): Finding[] => {
+    const outcome = outcomes[at]!;
+    const { status, isClose, worst, observations } = outcome;
+    if (status === undefined || (status === "met" && !isClose)) return [];
+    const { evidence, note } = observations[worst]!;
+    const measured = withInterval(formatOutcome(column, outcome));
+    const reason = outcome.reason ?? note;
+    const detail = {
+      met: () => `The worst run has ${formatObservation(column, observations[worst]!)}.`,
+      missed: () =>
+        isBinary(column)
+          ? `In one run, ${evidence!}.`
+          : `It is ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
+      borderline: () =>
+        `It is ${measured}, within the noise of the limit. More seeds or longer runs may decide it.`,
+      unknown: () => `${outcome.reason ?? evidence!}.`.replace(/^metric\(.*?\) is unknown: /, ""),
+    }[status]();
+    const state = formatStatus(outcome).replace(/^met$/, "nearly missed");
+    const text = `${columnLabel(result, column)}: ${state}${status === "unknown" ? ":" : "."} ${detail}`;
+    return [{ candidate, text, run: runOf(result, candidate, column.scenario, worst) }];
+  });
+  const fragile = result.points.flatMap((point) =>
+    point.kind !== "setting" || point.candidate !== candidate
+      ? []
+      : point.effects.flatMap((effect): Finding[] => {
+          const side = effect.isBetter ? 0 : 1;
+          const worse = effect.isBetter ? effect.before : effect.after;
+          if (outcomes[effect.column]!.status !== "met" || worse.status !== "missed") return [];
+          const text = `${columnLabel(result, result.columns[effect.column]!)}: missed if ${point.setting} is ${effect.values![side]}.`;
+          return [{ candidate, text, run: runAfter(result, point, { ...effect, after: worse }, side) }];
+        }),
+  );
+  const others = runs.flatMap((cell, scenario): Finding[] => {
+    const where = result.plan.scenarios.length === 1 ? "" : ` in ${quote(result.plan.scenarios[scenario]!)}`;
+    const finding = (index: number, text: string): Finding[] =>
+      index < 0 ? [] : [{ candidate, text, run: runOf(result, candidate, scenario, index) }];
+    const labels = result.columns.flatMap((column) => (column.scenario === scenario ? column.label : []));
+    const violated = checksOf(cell).violated.filter((name) => !labels.includes(name));
+    const growing = cell.findIndex(({ growingBacklog }) => growingBacklog !== undefined);
+    return [
+      ...finding(
+        cell.findIndex(({ checks }) => checks[violated[0] ?? ""] === "invalid"),
+        `Violates ${formatList(violated)}${where}.`,
+      ),
+      ...finding(
+        growing,
+        `A backlog that no requirement limits keeps growing${where}: ${cell[growing]?.growingBacklog ?? ""}.`,
+      ),
+    ];
+  });
+  return [...requirements, ...fragile, ...others];
+}
+
+/** Returns what limits the validity of the results. */
+function notesOf(result: StudyResult): string[] {
+  const { plan, seeds, candidates, columns } = result;
+  const caveats = candidates.flatMap((one) =>
+    plan.scenarios.flatMap((scenario, index) => {
+      const cell = `${quote(one)} in ${quote(scenario)}`;
+      const outcomes = one.outcomes.filter((_, at) => columns[at]!.scenario === index);
+      const observations = outcomes.flatMap((outcome) => outcome.observations);
+      const skipped = one.runs[index]!.flatMap(({ skippedFault }) => skippedFault ?? []);
+      const transient = observations.find((observation) => observation.transient !== undefined)?.transient;
+      return [
+        ...(skipped.length === 0
+          ? []
+          : [{ cell, text: `In ${pluralize(skipped.length, "run")}, ${skipped[0]!}.` }]),
+        ...(transient === undefined
+          ? []
+          : [{ cell, text: `Longer runs can give other values: ${transient}.` }]),
+        ...one.outcomes.flatMap(({ reason, status, tooFew }, at) => {
+          const { scenario: own, metric } = columns[at]!;
+          if (own !== index) return [];
+          if (tooFew !== undefined)
+            return {
+              cell,
+              text: `${metric!} needs ${pluralize(tooFew.required, "request")} per run to be compared; with fewer, it tends to be too low.`,
+            };
+          return reason === undefined || status !== undefined ? [] : { cell, text: `${metric!}: ${reason}.` };
+        }),
+      ];
+    }),
+  );
+  const signatures = groupBy(candidates, ({ runs }) => JSON.stringify(runs));
+  const inert = groupBy(
+    result.points.flatMap((point) => (point.kind === "setting" && point.effects.length === 0 ? point : [])),
+    ({ setting }) => setting,
+  );
+  return [
+    ...(seeds < MIN_COMPARED_SEEDS
+      ? [
+          `With fewer than ${MIN_COMPARED_SEEDS} seeds, differences cannot be told from noise, so nothing is compared.`,
+        ]
+      : Array.from(inert, ([setting, points]) => {
+          const where =
+            candidates.length === 1
+              ? ""
+              : ` in ${listOf(points.map(({ candidate }) => candidates[candidate]!))}`;
+          return `A small change of ${setting} has no effect beyond the noise${where}.`;
+        })),
+    ...Array.from(signatures.values()).flatMap((same) =>
+      same.length < 2
+        ? []
+        : `${listOf(same)} gave identical runs, so the settings in which they differ had no effect.`,
+    ),
+    ...Array.from(
+      groupBy(caveats, ({ text }) => text),
+      ([text, all]) => `${formatList(all.map(({ cell }) => cell))}: ${text}`,
+    ),
+    ...plan.warnings,
+  ];
+}

@@ -1,0 +1,242 @@
+/** The two reports of a study: its result, and a decision record in the format of MADR 4.0 (adr.github.io/madr). */
+import { formatList, formatSettingLabel, formatWordList, groupBy, shorten } from "../../base/index.ts";
+import { Study, studyJobs, type CandidateResult, type StudyResult } from "../../experiments/index.ts";
+import type { ReportContext } from "../context.ts";
+import { blank, escape, prose, list, table, type ReportDocument } from "../document.ts";
+import {
+  checksOf,
+  columnLabel,
+  describeMethod,
+  describeScenario,
+  formatOutcome,
+  formatStatus,
+  formatVersusBest,
+  runOf,
+  withInterval,
+} from "./cell-text.ts";
+import { findingsOf, type Finding, type PointFinding, type StudyFindings } from "./findings.ts";
+import { defaultAxes, drawFront } from "./front-chart.ts";
+
+export async function writeTradeoffs(context: ReportContext): Promise<string[]> {
+  const { doc } = context;
+  const result = await runStudy(context);
+  const findings = findingsOf(result);
+  const { question } = result.plan;
+  return [
+    "## Trade-off study",
+    ...(question === undefined ? [] : [escape(question)]),
+    `**${escape(findings.headline)}**`,
+    ...list(result.candidates.map((one) => `**${escape(one.name)}:** ${escape(describeCandidate(one))}`)),
+    ...evidence(doc, result, findings),
+    ...section("Risks", riskList(doc, result, findings.risks)),
+    ...section("Limits of this study", list(findings.notes.map(prose))),
+    blank("Which risks are acceptable, and which qualities that were not simulated affect the choice?"),
+  ];
+}
+
+export async function writeAdr(context: ReportContext): Promise<string[]> {
+  const { doc, subject } = context;
+  const result = await runStudy(context);
+  const findings = findingsOf(result);
+  const { plan, candidates, columns } = result;
+  const chosen = candidates.findIndex(({ name }) => name === plan.decision);
+  const drivers = plan.scenarios.map((scenario) => {
+    const criteria = scenario.criteria.map(({ label, isRequired, isHigherBetter }) =>
+      isRequired ? label : `${isHigherBetter ? "high" : "low"} ${label}`,
+    );
+    return `**${escape(scenario.name)}:** ${escape(`${formatWordList(criteria)}. ${describeScenario(scenario)}`)}`;
+  });
+  const hasRequirements = columns.some(({ isRequired }) => isRequired);
+  return [
+    ...list([
+      `Status: ${blank("Proposed, accepted or rejected?")}`,
+      `Date: ${blank("When was the decision made?")}`,
+      `Decision-makers: ${blank("Who decides, who was consulted, and who is informed?")}`,
+    ]),
+    "## Context and Problem Statement",
+    ...(plan.question === undefined ? [] : [escape(plan.question)]),
+    blank("What is the situation, and why is a decision needed now?"),
+    "## Decision Drivers",
+    ...list([
+      ...drivers,
+      blank("Drivers that were not simulated, such as team skills and migration effort."),
+    ]),
+    "## Considered Options",
+    ...list(candidates.map(({ name }) => escape(name))),
+    "## Decision Outcome",
+    chosen < 0
+      ? `Chosen option: ${blank("Which option, and why? Set `study.decision` to list its consequences.")}`
+      : `Chosen option: "${escape(plan.decision!)}", because ${blank("Why is it preferred?")}`,
+    escape(
+      [
+        findings.headline,
+        ...findings.front.filter((text) => chosen >= 0 && text.startsWith(`"${plan.decision!}" is`)),
+      ].join(" "),
+    ),
+    "### Consequences",
+    ...list([
+      ...(chosen < 0 ? [] : argumentsOf(doc, result, findings, chosen)),
+      blank("What else becomes easier or harder?"),
+    ]),
+    "### Confirmation",
+    ...(hasRequirements
+      ? [
+          `\`lightcone study\` on ${escape(subject.argument.replace(/^.*[\\/]/, ""))} fails in CI if ${chosen < 0 ? "no option meets" : "the chosen option no longer meets"} every requirement.`,
+        ]
+      : []),
+    blank("Which load test or failure drill confirms the simulation?"),
+    "## Pros and Cons of the Options",
+    ...candidates.flatMap((one, index) => [
+      `### ${escape(one.name)}`,
+      escape(describeCandidate(one)),
+      ...list(argumentsOf(doc, result, findings, index)),
+    ]),
+    "## More Information",
+    ...evidence(doc, result, findings),
+    ...section("Limits of this study", list(findings.notes.map(prose))),
+  ];
+}
+
+async function runStudy({ subject, host, doc }: ReportContext): Promise<StudyResult> {
+  const study = new Study();
+  await host.run(study, studyJobs(subject.source), "Running the study");
+  const result = study.result()!;
+  const observations = result.candidates.flatMap(({ runs }) => runs.flat());
+  if (observations.some(({ exceededLimit }) => exceededLimit !== undefined)) doc.markIncomplete();
+  return result;
+}
+
+function describeCandidate({ description, set }: CandidateResult): string {
+  const settings = set.map(([name, value]) => formatSettingLabel(name, shorten(value)));
+  return (
+    description ?? (set.length === 0 ? "The scenario as it is written." : `${formatList(settings, "; ")}.`)
+  );
+}
+
+/** Returns the matrix, the Pareto front, and the trade-off and sensitivity points. */
+function evidence(doc: ReportDocument, result: StudyResult, findings: StudyFindings): string[] {
+  const axes = defaultAxes(result);
+  const chart = axes && drawFront(result, axes);
+  return [
+    "### Results",
+    `${describeMethod(result)} Each value links to its worst run.`,
+    ...result.plan.scenarios.flatMap((scenario, index) => [
+      `**${escape(scenario.name)}.** ${escape(describeScenario(scenario))}`,
+      ...matrixTable(doc, result, index),
+    ]),
+    ...section("Pareto front", [
+      ...list(findings.front.map(escape)),
+      ...(chart === undefined ? [] : doc.svgFigure(chart.svg, chart.title, escape(chart.caption))),
+    ]),
+    ...section("Trade-off points", pointList(doc, findings.tradeOffPoints)),
+    ...section("Sensitivity points", pointList(doc, findings.sensitivityPoints)),
+  ];
+}
+
+function matrixTable(doc: ReportDocument, result: StudyResult, scenario: number): string[] {
+  const { columns, candidates } = result;
+  const shown = Array.from(columns.keys()).filter((at) => columns[at]!.scenario === scenario);
+  const consistency = candidates.map(({ runs }) => checksOf(runs[scenario]!).consistency);
+  const hasConsistency = consistency.some((text) => text !== undefined);
+  return table(
+    [
+      "Candidate",
+      ...shown.map((at) => escape(columns[at]!.label)),
+      ...(hasConsistency ? ["Strongest consistency"] : []),
+    ],
+    candidates.map(({ name, outcomes }, candidate) => [
+      escape(name),
+      ...shown.map((at) => {
+        const [column, outcome] = [columns[at]!, outcomes[at]!];
+        const value = doc.link(
+          withInterval(formatOutcome(column, outcome)),
+          runOf(result, candidate, scenario, outcome.worst),
+        );
+        const status =
+          outcome.status === undefined || outcome.status === "met"
+            ? formatStatus(outcome)
+            : `**${formatStatus(outcome)}**`;
+        const noise = outcome.versusBest?.order === "noise" ? escape(formatVersusBest(column, outcome)) : "";
+        return [value, status, noise].filter(Boolean).join("; ");
+      }),
+      ...(hasConsistency ? [consistency[candidate] ?? "not checked"] : []),
+    ]),
+  );
+}
+
+/** Returns what speaks for and against an option. */
+function argumentsOf(
+  doc: ReportDocument,
+  result: StudyResult,
+  { risks }: StudyFindings,
+  candidate: number,
+): string[] {
+  const { columns, candidates } = result;
+  const { outcomes, verdict } = candidates[candidate]!;
+  const described = columns.map((column, at) => {
+    const outcome = outcomes[at]!;
+    const value = doc.link(
+      withInterval(formatOutcome(column, outcome)),
+      runOf(result, candidate, column.scenario, outcome.worst),
+    );
+    const rivals = candidates.flatMap((other, index) =>
+      index === candidate ? [] : [other.outcomes[at]!.versusBest?.order],
+    );
+    const isBest =
+      outcome.versusBest === undefined && rivals.length > 0 && rivals.every((order) => order === "worse");
+    const label = escape(columnLabel(result, column, column.metric ?? column.label));
+    const versus = escape(formatVersusBest(column, outcome));
+    if (outcome.status !== undefined && outcome.status !== "met") return [];
+    if (isBest) return `Good, because it has the best ${label}: ${value}.`;
+    const order = outcome.versusBest?.order;
+    if (outcome.status === "met" && candidates.some((other) => other.outcomes[at]!.status === "missed"))
+      return `Good, because it meets ${escape(columnLabel(result, column))} with ${value}${order === "worse" ? `, although that is ${versus}` : ""}.`;
+    if (order === "worse")
+      return `${outcome.status === "met" ? "Neutral" : "Bad"}, because ${label} is ${value}, which is ${versus}${outcome.status === "met" ? " but meets the requirement" : ""}.`;
+    return order === "noise" ? `Neutral, because ${label} is ${value}, which is ${versus}.` : [];
+  });
+  const own = risks.filter((risk) => risk.candidate === candidate);
+  return [
+    ...(verdict === "valid" && columns.some(({ isRequired }) => isRequired)
+      ? ["Good, because it meets every requirement."]
+      : []),
+    ...["Good", "Neutral", "Bad"].flatMap((word) => described.flat().filter((text) => text.startsWith(word))),
+    ...own.map((risk) => `Bad, because of a risk: ${cite(doc, risk)}`),
+  ];
+}
+
+function cite(doc: ReportDocument, { text, run }: Finding): string {
+  return `${prose(text)} ${doc.link(`Seed ${run.seed}`, run)}`;
+}
+
+function nested(title: string, items: readonly string[]): string {
+  return [`**${escape(title)}**`, ...items.map((item) => `  - ${item}`)].join("\n");
+}
+
+function pointList(doc: ReportDocument, points: readonly PointFinding[]): string[] {
+  return list(
+    points.map(({ title, effects }) =>
+      nested(
+        title,
+        effects.map((effect) => cite(doc, effect)),
+      ),
+    ),
+  );
+}
+
+function riskList(doc: ReportDocument, { candidates }: StudyResult, risks: readonly Finding[]): string[] {
+  return list(
+    Array.from(
+      groupBy(risks, ({ candidate }) => candidate),
+      ([candidate, own]) =>
+        nested(
+          candidates[candidate]!.name,
+          own.map((risk) => cite(doc, risk)),
+        ),
+    ),
+  );
+}
+
+function section(heading: string, blocks: readonly string[]): string[] {
+  return blocks.length === 0 ? [] : [`### ${heading}`, ...blocks];
+}

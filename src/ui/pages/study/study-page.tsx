@@ -1,0 +1,225 @@
+import { useMemo, useRef, useState, type ReactNode } from "react";
+import { groupBy } from "../../../base/index.ts";
+import {
+  runExperiment,
+  Study,
+  studyJobs,
+  type ExperimentProgress as Progress,
+  type StudyResult,
+} from "../../../experiments/index.ts";
+import {
+  axisColumns,
+  columnLabel,
+  defaultAxes,
+  describeMethod,
+  drawFront,
+  findingsOf,
+  type Finding,
+  type PointFinding,
+} from "../../../reports/index.ts";
+import { MAX_STUDY_SEEDS } from "../../../scenario/index.ts";
+import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
+import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
+import { docHash, withWorkspaceTab } from "../../shared/navigation/route.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { commandLine } from "../../views/experiments/command-line.ts";
+import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
+import { Command } from "../../views/experiments/experiment-parts.tsx";
+import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
+import { countIn, formHash, parseScenarioRef } from "../../views/experiments/experiment-urls.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
+import { visitRun } from "../../views/experiments/visit-run.ts";
+import { StudyMatrix, type OpenRun } from "./study-matrix.tsx";
+import "./study.css";
+
+/** Runs the scenario's `study`, and shows the same results as `lightcone study`. */
+export function StudyPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  const [urlParams] = useState(() => parseScenarioRef(of, query));
+  const [seeds, setSeeds] = useState(() => countIn(query, "seeds"));
+  const hash = formHash("study", urlParams, [["seeds", seeds?.toString()]]);
+  return (
+    <ExperimentPage kind="study" {...{ urlParams, hash }}>
+      {(scenario) => (
+        <StudyView {...{ scenario }} seeds={seeds && Math.min(seeds, MAX_STUDY_SEEDS)} onSeeds={setSeeds} />
+      )}
+    </ExperimentPage>
+  );
+}
+
+interface StudyViewProps {
+  readonly scenario: SweepScenario;
+  /** Default: the study's. */
+  readonly seeds: number | undefined;
+  readonly onSeeds: (seeds: number) => void;
+}
+
+function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): ReactNode {
+  const experiment = useExperiment<{
+    readonly result?: StudyResult | undefined;
+    readonly progress?: Progress;
+  }>(["study", from.source, seeds], {}, async (pool, onProgress) => {
+    const study = new Study({ seeds });
+    let shownRuns = 0;
+    await runExperiment(study, pool.executor(studyJobs(from.source)), {
+      signal: pool.signal,
+      onProgress(progress) {
+        if (study.plan !== undefined) onProgress({ progress });
+        // The analysis covers all runs, so it is repeated only when their number has grown by half.
+        if (study.progress.runs <= 1.5 * shownRuns) return;
+        shownRuns = study.progress.runs;
+        onProgress({ result: study.result() });
+      },
+    });
+    onProgress({ result: study.result(), progress: study.progress });
+  });
+  const { result, progress } = experiment.results;
+  const findings = useMemo(() => result && findingsOf(result), [result]);
+  const isDone = experiment.phase === "done";
+  const open: OpenRun = (run, description) =>
+    void from.hashOf(run.set, run.seed).then((hash) => visitRun(hash, description));
+  const openReport = async (): Promise<void> =>
+    goTo(`${withWorkspaceTab(await from.hashOf([]), "report")}&report=adr`);
+  return (
+    <main className="study">
+      {result?.plan.question !== undefined && <p className="experiment-lead">{result.plan.question}</p>}
+      <h2 className="experiment-result">
+        {findings === undefined ? "Trade-off study" : `${isDone ? "" : "So far: "}${findings.headline}`}
+      </h2>
+      <div className="actions">
+        <ExperimentProgress
+          {...{ experiment }}
+          runs={progress?.runs ?? 0}
+          expected={progress?.expected}
+          bound="exactly"
+        />
+        {isDone && 2 * result!.seeds <= MAX_STUDY_SEEDS && (
+          <TextButton onClick={() => onSeeds(2 * result!.seeds)}>Use {2 * result!.seeds} seeds</TextButton>
+        )}
+        {isDone && <OutlineButton onClick={() => void openReport()}>Write a decision record</OutlineButton>}
+      </div>
+      {result !== undefined && findings !== undefined && (
+        <>
+          <StudyMatrix {...{ result, open }} />
+          <p className="second">
+            {describeMethod(result)} Select a cell to open its runs.{" "}
+            <a href={docHash("studies")}>How studies work</a>
+          </p>
+          <div className="study-findings">
+            {findings.front.length > 0 && (
+              <section aria-label="Pareto front">
+                <h3>Pareto front</h3>
+                <FrontChart {...{ result }} />
+                <TextList texts={findings.front} />
+              </section>
+            )}
+            <FindingGroups title="Trade-off points" groups={findings.tradeOffPoints} {...{ open }} />
+            <FindingGroups title="Sensitivity points" groups={findings.sensitivityPoints} {...{ open }} />
+            <FindingGroups
+              title="Risks"
+              groups={Array.from(
+                groupBy(findings.risks, ({ candidate }) => candidate),
+                ([candidate, effects]) => ({
+                  title: result.candidates[candidate]!.name,
+                  effects,
+                }),
+              )}
+              {...{ open }}
+            />
+            {findings.notes.length > 0 && (
+              <section aria-label="Limits of this study">
+                <h3>Limits of this study</h3>
+                <TextList texts={findings.notes} />
+              </section>
+            )}
+            <section aria-label="Command">
+              <Command
+                {...{ from }}
+                command={commandLine(
+                  "study",
+                  from.source,
+                  seeds === undefined ? [] : [["--seeds", String(seeds)]],
+                )}
+              />
+            </section>
+          </div>
+        </>
+      )}
+    </main>
+  );
+}
+
+function FrontChart({ result }: { readonly result: StudyResult }): ReactNode {
+  const ref = useRef<HTMLElement>(null);
+  const { width } = useSize(ref);
+  const [chosen, setChosen] = useState<readonly [number, number]>();
+  const axes = useMemo(() => chosen ?? defaultAxes(result), [chosen, result]);
+  const chart = axes && width > 0 ? drawFront(result, axes, width) : undefined;
+  return (
+    <figure ref={ref}>
+      {axes !== undefined && chart !== undefined && (
+        <>
+          <img src={`data:image/svg+xml,${encodeURIComponent(chart.svg)}`} alt={chart.title} />
+          <div className="actions">
+            {(["Horizontal axis", "Vertical axis"] as const).map((label, axis) => (
+              <label key={label}>
+                {label}{" "}
+                <select
+                  value={axes[axis]}
+                  onChange={({ target }) =>
+                    setChosen(axis === 0 ? [Number(target.value), axes[1]] : [axes[0], Number(target.value)])
+                  }
+                >
+                  {axisColumns(result).map((at) => (
+                    <option key={at} value={at}>
+                      {columnLabel(result, result.columns[at]!)}
+                    </option>
+                  ))}
+                </select>
+              </label>
+            ))}
+          </div>
+          <figcaption className="second">{chart.caption}</figcaption>
+        </>
+      )}
+    </figure>
+  );
+}
+
+function TextList({ texts }: { readonly texts: readonly string[] }): ReactNode {
+  return (
+    <ul>
+      {texts.map((text) => (
+        <li key={text}>{text.replaceAll("`", "")}</li>
+      ))}
+    </ul>
+  );
+}
+
+interface FindingGroupsProps {
+  readonly title: string;
+  readonly groups: readonly (Pick<PointFinding, "title"> & { readonly effects: readonly Finding[] })[];
+  readonly open: OpenRun;
+}
+
+function FindingGroups({ title, groups, open }: FindingGroupsProps): ReactNode {
+  if (groups.length === 0) return null;
+  return (
+    <section aria-label={title}>
+      <h3>{title}</h3>
+      {groups.map((group) => (
+        <div key={group.title}>
+          <h4>{group.title}</h4>
+          <ul>
+            {group.effects.map(({ text, run }) => (
+              <li key={text}>
+                {text.replaceAll("`", "")}{" "}
+                <TextButton onClick={() => open(run, `${group.title}: ${text}`)}>Open run</TextButton>
+              </li>
+            ))}
+          </ul>
+        </div>
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,265 @@
+import { describe, expect, it } from "vitest";
+import { formatInputError } from "../../src/base/index.ts";
+import { planStudy } from "../../src/experiments/index.ts";
+import { simulate, study, type StudyOptions, type StudyResult } from "../../src/index.ts";
+
+const QUEUE = `
+services:
+  s: { serviceTime: exponential(5ms) }
+clients:
+  users: { calls: s, rate: 100/s, target: random, mix: { read: 100 }, policy: {} }
+network: { latency: 0 }
+run: { until: 10s }`;
+
+const textOf = (section: string, system = QUEUE): string =>
+  `lightcone: 2\ntitle: Test${system}\nstudy:${section}\n`;
+const run = (section: string, system = QUEUE, options: StudyOptions = {}): Promise<StudyResult> =>
+  study(textOf(section, system), options);
+
+/** Returns one criterion of the first quality scenario, for each candidate. */
+const column = ({ candidates }: StudyResult, index = 0) =>
+  candidates.map(({ scenarios }) => scenarios[0]!.criteria[index]!);
+
+function errorsOf(section: string, set: [string, string][] = []): string[] {
+  const plan = planStudy({ file: "s.yaml", text: textOf(section), set });
+  return plan.ok ? [] : plan.error.map((error) => formatInputError({ ...error, accepted: [] }));
+}
+
+describe("queueing theory", () => {
+  it("finds the latencies of M/M/1, M/M/2 and random routing, and the elasticity to load", async () => {
+    const system = QUEUE.replace("100/s", "160/s").replace("10s", "400s, record: metrics");
+    const result = await run(
+      `
+  candidates:
+    fast: {}
+    shared queue: { services.s: { concurrency: 2, serviceTime: exponential(10ms) } }
+    random routing: { services.s: { replicas: 2, serviceTime: exponential(10ms) } }
+  minimize: latency mean from 10s to 390s
+  seeds: 12`,
+      system,
+    );
+    const expected = [1000 / (200 - 160), 10 / (1 - 0.8 * 0.8), 1000 / (100 - 80)];
+    for (const [index, { estimate }] of column(result).entries()) {
+      expect(estimate!.low).toBeLessThan(expected[index]!);
+      expect(estimate!.high).toBeGreaterThan(expected[index]!);
+      expect(estimate!.high! / estimate!.value).toBeLessThan(1.03);
+    }
+    expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([
+      [],
+      ["fast"],
+      ["fast", "shared queue"],
+    ]);
+    const varied = await run(
+      `\n  minimize: latency mean from 10s to 390s\n  sensitivity: clients.users.rate\n  seeds: 6`,
+      system,
+    );
+    const { elasticity } = varied.sensitivityPoints[0]!.effects[0]!;
+    // ρ / (1 − ρ)
+    expect(elasticity!.low).toBeLessThan(4);
+    expect(elasticity!.high).toBeGreaterThan(4);
+    expect(elasticity!.high! - elasticity!.low!).toBeLessThan(0.6);
+  }, 300_000);
+});
+
+describe("requirements", () => {
+  it("are met, missed or borderline, depending on the distance from the true mean of 10 ms", async () => {
+    const result = await run(`
+  require: [metric(latency mean) < 20ms, metric(latency mean) < 10ms, 5ms > metric(latency mean)]`);
+    expect([0, 1, 2].map((index) => column(result, index)[0]!.status)).toEqual([
+      "met",
+      "borderline",
+      "missed",
+    ]);
+    expect(result.verdict).toBe("invalid");
+  });
+
+  it("are missed by a single run if they limit a count", async () => {
+    const system = QUEUE.replace("5ms)", "5ms), errorRate: 0.05%");
+    const result = await run(`\n  require: metric(operations-fail) + metric(operations-info) == 0`, system);
+    expect(new Set(column(result)[0]!.values)).toEqual(new Set([0, 1]));
+    expect(result.verdict).toBe("invalid");
+  });
+
+  it("count failed requests as slow, unless the availability is limited too", async () => {
+    const system = QUEUE.replace("5ms)", "5ms), errorRate: 20%");
+    const statusOf = async (criteria: string) =>
+      column(await run(`\n  seeds: 3\n  ${criteria}`, system))[0]!.status;
+    expect(await statusOf("require: metric(latency p99) < 1s")).toBe("missed");
+    expect(await statusOf("require: metric(latency p99) < 1s\n  maximize: availability")).toBe("missed");
+    expect(await statusOf("require: [metric(latency p99) < 1s, metric(availability) > 70%]")).toBe("met");
+    expect(await statusOf("require: metric(latency p99) < 1s and metric(availability) > 70%")).toBe("met");
+  });
+
+  it("are not met by an overloaded system whose latency is still below the limit", async () => {
+    const result = await run(
+      `\n  seeds: 3\n  require: metric(latency p99) < 1min`,
+      QUEUE.replace("100/s", "240/s"),
+    );
+    expect(column(result)[0]).toMatchObject({ status: "unknown", isUnbounded: true });
+  });
+
+  it.each([
+    [
+      "the fault has no effect",
+      "faults: [{ at: 1s, restart: s1 }], require: metric(availability) > 99%",
+      /had no effect/,
+    ],
+    [
+      "a percentile has too few requests",
+      "with: { clients.users.rate: 5/s }, require: metric(latency p99.9) < 1s",
+      /needs 2995/,
+    ],
+    [
+      "a run stops at a limit",
+      "with: { run.limits.events: 100 }, require: metric(availability) > 99%",
+      /limit of 100 events/,
+    ],
+    [
+      "a check does not apply",
+      "with: { run.record: metrics }, require: check(linearizable) == valid",
+      /linearizable/,
+    ],
+  ])("are unknown if %s", async (_, scenario, reason) => {
+    const result = await run(`\n  seeds: 3\n  scenarios: { one: { ${scenario} } }`);
+    expect(result.verdict).toBe("unknown");
+    expect(result.risks[0]!.text).toMatch(reason);
+  });
+
+  it("decide the verdict for the decision, the selected candidates, or any candidate", async () => {
+    const section = `
+  seeds: 3
+  candidates: { fast: {}, slow: { services.s.serviceTime: 9ms } }
+  require: metric(latency mean) < 15ms`;
+    expect((await run(section)).verdict).toBe("valid");
+    expect((await run(`${section}\n  decision: slow`)).verdict).toBe("invalid");
+    expect((await run(`${section}\n  decision: slow`, QUEUE, { candidates: ["fast"] })).verdict).toBe(
+      "valid",
+    );
+    expect((await run(section, QUEUE, { candidates: ["fast", "slow"] })).verdict).toBe("invalid");
+  });
+});
+
+describe("comparisons", () => {
+  it("report designs with the same distribution as within the noise", async () => {
+    // A system's name seeds its random streams.
+    const copy = (name: string): string =>
+      `${name}: { services: { ${name}: { serviceTime: exponential(5ms) } }, clients.users.calls: ${name} }`;
+    const result = await run(
+      `\n  candidates: { ${["a", "b", "c"].map(copy).join(", ")} }\n  minimize: [latency mean, latency p50]`,
+    );
+    expect(column(result).flatMap(({ versusBest }) => versusBest?.order ?? [])).toEqual(["noise", "noise"]);
+    expect(result.candidates.flatMap(({ dominatedBy }) => dominatedBy)).toEqual([]);
+    expect([...result.sensitivityPoints, ...result.tradeOffPoints]).toEqual([]);
+  });
+
+  it("detect a difference that is smaller than the intervals, by common random numbers", async () => {
+    const result = await run(
+      `\n  candidates: { a: {}, b: { network.latency: 50us } }\n  minimize: latency mean`,
+    );
+    const [a, b] = column(result);
+    expect(b!.estimate!.low).toBeLessThan(a!.estimate!.high!);
+    expect(b!.versusBest!.order).toBe("worse");
+    expect(b!.versusBest!.difference!.value).toBeCloseTo(0.1, 2);
+  });
+
+  it("find a trade-off between latency and cost, and a design that loses in both", async () => {
+    const result = await run(
+      `
+  seeds: 5
+  candidates:
+    one: {}
+    two: { services.s.replicas: 2 }
+    slow three: { services.s.replicas: 3, services.s.serviceTime: 20ms }
+  minimize: latency mean
+  sensitivity: services.s.replicas`,
+      `${QUEUE}\nprices: { replicaHour: 1 }`,
+    );
+    expect(column(result, 1).map(({ estimate }) => Math.round(estimate!.value))).toEqual([730, 1460, 2190]);
+    expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], [], ["one", "two"]]);
+    expect(result.tradeOffPoints.map(({ title }) => title)).toContain(
+      '"two" instead of "one" (services.s.replicas)',
+    );
+    const { effects } = result.tradeOffPoints.find(
+      ({ title }) => title === 'Increasing services.s.replicas in "one"',
+    )!;
+    expect(effects.map(({ isBetter }) => isBetter)).toEqual([true, false]);
+    expect(effects[1]!.elasticity!.value).toBeCloseTo(1, 6);
+  });
+
+  it("say that a candidate's settings had no effect", async () => {
+    const result = await run(
+      `\n  seeds: 3\n  candidates: { a: {}, b: { services.s.maxInFlight: 9999 } }\n  minimize: latency mean`,
+    );
+    expect(result.notes).toContain(
+      '"a" and "b" gave identical runs, so the settings in which they differ had no effect.',
+    );
+  });
+
+  it("need three seeds", async () => {
+    const result = await run(
+      `\n  seeds: 2\n  candidates: { a: {}, b: { network.latency: 1s } }\n  minimize: latency mean`,
+    );
+    expect(column(result)[1]!.versusBest!.order).toBe("unknown");
+    expect(result.candidates[1]!.dominatedBy).toEqual([]);
+  });
+});
+
+it("gives the settings that reproduce a cell's runs, with a candidate's own faults", async () => {
+  const text = textOf(
+    `
+  seeds: 2
+  candidates: { a: {}, b: { with: { services.s.replicas: 2 } } }
+  scenarios:
+    crash:
+      faults: [{ at: 2s, crash: s1, for: 1s }]
+      overrides: { b: { faults: [{ at: 2s, crash: s2, for: 5s }] } }
+      require: metric(availability) > 50%`,
+    `${QUEUE.replace("policy: {}", "policy: { timeout: 100ms }")}\nfaults: [{ at: 8s, crash: s, for: 1s }]`,
+  );
+  const result = await study(text);
+  // Both lose 1 s to the common fault. "a" loses another second, and "b" half of its requests for 5 s.
+  expect(column(result).map(({ estimate }) => estimate!.value)).toEqual([
+    expect.closeTo(0.8, 1),
+    expect.closeTo(0.65, 1),
+  ]);
+  const { set, fingerprints } = result.candidates[1]!.scenarios[0]!;
+  expect((await simulate(text, { set: Object.fromEntries(set), seed: 2 })).fingerprint).toBe(fingerprints[1]);
+});
+
+it.each([
+  [
+    "candidates: { a: { services.s.replica: 2 } }\n  minimize: latency mean",
+    /^s.yaml:10:22: unknown .*"services.s.replica".*\n.*"services.s.replicas"/,
+  ],
+  [
+    "candidates: { a: { services.s.replicas: many } }\n  minimize: latency mean",
+    /^s.yaml:10:22: .*\("a" in "normal"\)/,
+  ],
+  ["require: [metric(availability) > 99%, metric(latncy p99) < 1s]", /^s.yaml:10:41: unknown metric/],
+  ["minimize: cost", /^s.yaml:10:\d+: .*`prices`/],
+  [
+    "scenarios: { x: { faults: [{ at: 1s, crash: t1 }], maximize: availability } }",
+    /^s.yaml:10:21: unknown node "t1"/,
+  ],
+  ["scenarios: { x: {} }", /"x" needs `require`, `minimize` or `maximize`/],
+  ["candidates: { a: { seed: 4 } }\n  minimize: latency mean", /seed would have no effect/],
+  [
+    "candidates: { a: { network.loss: 1% } }\n  scenarios: { x: { with: { network: {} }, maximize: availability } }",
+    /network.loss would have no effect: study.scenarios.x.with.network overrides it/,
+  ],
+  [
+    "candidates: { fast: {} }\n  decision: fats\n  minimize: latency mean",
+    /unknown candidate "fats"\n.*"fast"/,
+  ],
+  ["sensitivity: clients.users.rat\n  minimize: latency mean", /must be a setting.*\n.*"clients.users.rate"/],
+  ["minimize: goodput\n  maximize: goodput", /both minimized and maximized/],
+])("rejects %s", (section, error) => {
+  expect(errorsOf(`\n  ${section}`)).toEqual([expect.stringMatching(error)]);
+});
+
+it("rejects a --set that every cell overrides", () => {
+  const section = `\n  candidates: { a: { network.loss: 1% } }\n  maximize: availability`;
+  expect(errorsOf(section, [["network.loss", "0"]])).toEqual([
+    expect.stringContaining("the study overrides it in every run"),
+  ]);
+});
