@@ -80,6 +80,11 @@ run: { until: 4s }`,
     // Each client holds a slot for 200 ms of every 2 s, so 20 clients fill 2 slots.
     const text = await textOf("capacity", small(API, "users: { calls: api, count: 5, thinkTime: 1800ms }"));
     expect(text).toContain("| api (concurrency) | 25% | 4 × today's clients |");
+    const crowded = await textOf(
+      "capacity",
+      small(API, "users: { calls: api, count: 40, thinkTime: 1800ms }"),
+    );
+    expect(crowded).toContain("| api (concurrency) | 100% | 0.5 × today's clients |");
   });
 
   it("finds a consumer's limit although every request succeeds", async () => {

@@ -96,6 +96,8 @@ const RESOLUTION = 1.03;
 /** A run is lengthened, by at most `MAX_STRETCH`, to have `MIN_REQUESTS`. It is shortened to have at most `MAX_REQUESTS`. */
 const [MIN_REQUESTS, MAX_REQUESTS] = [10_000, 100_000];
 const MAX_STRETCH = 20;
+/** The factor of a second measurement of utilization. */
+const LIGHT_LOAD = 0.1;
 /** After a run that ends with a large backlog, the load is lowered by this factor. */
 const RETREAT = 1.07;
 const MAX_RETREATS = 5;
@@ -219,11 +221,22 @@ function planGrowth(
   const full = parseVariant(source, [...common, ...load, ...measuring(metrics)]);
   if (!initial.ok) return initial;
   if (!full.ok) return full;
-  const run = createRun(full.value, { seed, untilUs, record: "least", recordsCalls: true });
-  while (run.advance() === "running");
+  const count = Math.max(0, ...groups.map((one) => (one.perSecond === undefined ? one.count : 0)));
+  const lightFactor = hasClosedLoop ? Math.ceil(LIGHT_LOAD * count) / count : LIGHT_LOAD;
+  const light = parseVariant(source, [
+    ...common,
+    ...loadSettings(scenario, lightFactor, untilUs),
+    ...measuring(metrics),
+  ]);
+  if (!light.ok) return light;
+  const [atFull, atLight] = [full.value, light.value].map((one) => {
+    const run = createRun(one, { seed, untilUs, record: "least", recordsCalls: true });
+    while (run.advance() === "running");
+    return { run, estimate: withSimulatedValues(estimateCapacity(one), run.cluster, !run.exceededLimit) };
+  });
+  const { run, estimate } = atFull!;
   const measured = run.result({ omitsRecovery: true }).metrics;
-  const estimate = withSimulatedValues(estimateCapacity(full.value), run.cluster, !run.exceededLimit);
-  const resources = limitsOf(estimate, estimateCapacity(initial.value));
+  const resources = limitsOf(estimate, estimateCapacity(initial.value), atLight!.estimate, lightFactor);
   const bySystem = groupBy(resources, ({ system }) => system);
   const stuck = scaled.filter(({ name, reading }) => {
     const first = bySystem.get(name)?.[0];
@@ -255,11 +268,22 @@ const SATURATED = 0.95;
 /**
  * @param full - The estimate with autoscaled services at their maximum, and the simulated values.
  * @param initial - The estimate with their initial replicas.
+ * @param light - Like `full`, at `lightFactor` times the load.
  */
-function limitsOf(full: CapacityEstimate, initial: CapacityEstimate): ResourceLimit[] {
+function limitsOf(
+  full: CapacityEstimate,
+  initial: CapacityEstimate,
+  light: CapacityEstimate,
+  lightFactor: number,
+): ResourceLimit[] {
   const isSaturated = full.resources.some(({ simulated }) => (simulated?.utilization ?? 0) >= SATURATED);
+  // Closed-loop clients slow down at the first limit, which hides how far their number exceeds it.
+  const isThrottled =
+    full.hasClosedLoop && full.resources.some(({ utilization }) => (utilization?.[1] ?? 0) >= SATURATED);
   const keyOf = ({ system, resource }: ResourceEstimate): string => `${system} ${resource}`;
-  const initialUnits = new Map(initial.resources.map((one) => [keyOf(one), one.units]));
+  const [initialRows, lightRows] = [initial, light].map(
+    ({ resources }) => new Map(resources.map((one) => [keyOf(one), one])),
+  );
   return full.resources
     .flatMap((row): ResourceLimit | [] => {
       const { system, resource, units, utilization: estimated, includesWaiting = false } = row;
@@ -267,14 +291,21 @@ function limitsOf(full: CapacityEstimate, initial: CapacityEstimate): ResourceLi
       const isMeasured = !!simulated && (estimated === undefined || estimated[1] > MAX_SPREAD * estimated[0]);
       const used: Bounds | undefined = isMeasured ? [simulated, simulated] : estimated;
       if (resource === undefined || used?.[1] === 0) return [];
-      const growth = units! / (initialUnits.get(keyOf(row)) ?? units!);
+      const growth = units! / (initialRows!.get(keyOf(row))?.units ?? units!);
+      const lighter = lightRows!.get(keyOf(row));
+      const [factor, base] = isThrottled ? [lightFactor, lighter?.utilization] : [1, used];
+      // A measurement includes work that does not grow with the load, such as heartbeats.
+      const slope = ((simulated ?? 0) - (lighter?.simulated?.utilization ?? 0)) / (1 - lightFactor);
+      const extrapolated = 1 + (1 - (simulated ?? 0)) / slope;
+      const measuredLimit: Bounds | undefined =
+        slope > 0 && slope < Infinity ? [extrapolated, extrapolated] : undefined;
       return {
         system,
         resource,
         includesWaiting,
         isMeasured,
         utilization: used && [used[0] * growth, used[1] * growth],
-        limit: used && [1 / used[1], 1 / used[0]],
+        limit: isMeasured ? measuredLimit : base && [factor / base[1], factor / base[0]],
       };
     })
     .sort((a, b) => (a.limit?.[0] ?? 0) - (b.limit?.[0] ?? 0));

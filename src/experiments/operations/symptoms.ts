@@ -83,7 +83,9 @@ export function findSymptoms(
   onsetUs: number,
 ): Parsed<Symptom[]> {
   const windows = windowsOf(onsetUs, scenario.untilUs);
-  const signals = signalsOf(scenario).filter(({ metric }) => parseVariant(source, measuring([metric])).ok);
+  const signals = signalsOf(scenario).filter(
+    ({ metric }) => parseVariant(source, [...failing, ...measuring([metric])]).ok,
+  );
   const texts = signals.map(({ metric }) =>
     windows.map(({ fromUs, toUs }) => `${metric} from ${formatDuration(fromUs)} to ${formatDuration(toUs)}`),
   );

@@ -231,14 +231,13 @@ function resourceTable({ doc, plan, growth, today }: Projection): string[] {
 function figure({ doc, plan, growth }: Projection, saturation: LoadBounds): string[] {
   const known = plan.resources.filter(({ limit }) => limit !== undefined).slice(0, MAX_LINES);
   const limits = known.map((one) => ({ label: nameOf(one), factor: one.limit![0] }));
-  if (saturation.high < Infinity)
-    limits.push({ label: "Load relative to the simulated limit", factor: saturation.high });
+  if (saturation.high < Infinity) limits.push({ label: "Simulated limit", factor: saturation.high });
   if (limits.length === 0) return [];
   const maxFactor = Math.max(2, 1.5 * Math.min(...limits.map(({ factor }) => factor)));
   const overTime = growth !== undefined && growth.rate > 0 ? growth : undefined;
   const end = overTime ? periodsUntil(maxFactor, overTime) : maxFactor;
   const points = Array.from({ length: 61 }, (_, step) => (end * step) / 60);
-  const title = `Projected utilization by ${overTime ? "time from today" : "multiple of today's load"}`;
+  const title = `Load relative to each limit, by ${overTime ? "time from today" : "multiple of today's load"}`;
   const series = limits.map(({ label, factor }) => ({
     label,
     values: points.map((at) => (100 * (overTime ? (1 + overTime.rate) ** at : at)) / factor),
@@ -273,7 +272,7 @@ function assumptions({ plan, growth }: Projection): string[] {
     resources.some(({ includesWaiting }) => includesWaiting) &&
       "A _blocking_ resource is held while requests wait for another one, so it also fills up when that one saturates.",
     resources.some(({ isMeasured }) => isMeasured) &&
-      "A _measured_ utilization comes from a run at today's load. Its limit assumes that hit ratios and batch sizes stay the same.",
+      "A _measured_ utilization comes from a run at today's load. Its limit is a linear extrapolation from that run and a lighter one, although hit ratios and batch sizes can change.",
     omitted.length > 0 && escape(`The estimates, but not the runs, omit ${formatList(omitted)}.`),
   ].filter((line) => line !== false);
 }
