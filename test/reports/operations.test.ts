@@ -180,6 +180,17 @@ run: { until: 16s }`;
     expect(text).not.toContain("## Failure 2");
   });
 
+  it("includes the quality scenarios of a study that add faults, for the chosen design", async () => {
+    const study = `study:
+  candidates: { one: {}, two: { services.db.replicas: 2, services.web.policy: { preset: failover, timeout: 20ms, deadline: 500ms } } }
+  scenarios: { calm: {}, node loss: { faults: [{ at: 4s, crash: db1, for: 2s }] } }
+  require: metric(availability) > 99%
+  decision: two`;
+    const text = await textOf("runbook", `${shop("")}\n${study}`);
+    expect(text).toContain("Of 1 simulated failure, **none causes");
+    expect(text).toContain("node loss (design: two)");
+  });
+
   it("says what to add to a scenario without a fault or a load", async () => {
     await expect(textOf("runbook", shop(""))).rejects.toThrow("add one to `faults`");
     await expect(

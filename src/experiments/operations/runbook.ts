@@ -18,10 +18,11 @@ import {
   type Recovery,
   type Scenario,
 } from "../../scenario/index.ts";
-import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
+import { faultCandidates, removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { harmOf, harmsOf } from "../counterfactuals/evidence.ts";
 import { planMitigations, runToEnd, type MitigationPlan } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
+import { planStudy } from "../study/plan.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
 import { findSymptoms, type Symptom } from "./symptoms.ts";
@@ -105,24 +106,45 @@ export function runRunbookJob(source: SweepSource, job: RunbookJob): Parsed<Runb
 
 function listFailures(source: SweepSource, scenario: Scenario, seed: string): Parsed<IsolatedFailure[]> {
   const triggers = triggersOf(scenario, seed);
-  if (triggers.length === 0)
-    return refusal(
-      source,
-      "a runbook requires a failure; add one to `faults`, such as { at: 10s, crash: NODE, for: 5s }",
-    );
   const normal = removalOf(triggers);
-  const single = triggers.map((one) => ({
+  const failures: IsolatedFailure[] = triggers.map((one) => ({
     name: one.name,
     failing: removalOf(triggers.filter((other) => other !== one)),
     normal,
   }));
-  const all: IsolatedFailure = {
-    name: "all faults of the scenario together",
-    failing: [],
-    normal,
-    isCombination: true,
-  };
-  return ok(triggers.length === 1 ? single : [...single, all]);
+  if (triggers.length > 1)
+    failures.push({ name: "all faults of the scenario together", failing: [], normal, isCombination: true });
+  const studied = qualityScenarios(source, scenario, seed);
+  if (!studied.ok) return studied;
+  failures.push(...studied.value);
+  return failures.length > 0
+    ? ok(failures)
+    : refusal(
+        source,
+        "a runbook requires a failure; add one to `faults`, such as { at: 10s, crash: NODE, for: 5s }",
+      );
+}
+
+/** Returns the quality scenarios of a study that add faults, for the chosen design or else the first one. */
+function qualityScenarios(
+  source: SweepSource,
+  { document: { study } }: Scenario,
+  seed: string,
+): Parsed<IsolatedFailure[]> {
+  if (study === undefined) return ok([]);
+  const candidate = study.decision ?? Object.keys(study.candidates)[0]!;
+  const plan = planStudy(source, [candidate]);
+  if (!plan.ok) return plan;
+  return ok(
+    plan.value.scenarios.flatMap(({ name }, index) => {
+      const { faults = [], overrides = {} } = study.scenarios[name]!;
+      const failing = plan.value.cells[0]![index]!.set;
+      const parsed = parseVariant(source, failing);
+      if (!parsed.ok || (overrides[candidate]?.faults ?? faults).length === 0) return [];
+      const normal = [...failing, ...removalOf(faultCandidates(parsed.value, seed))];
+      return { name: `${name} (design: ${candidate})`, failing, normal };
+    }),
+  );
 }
 
 function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: string): Parsed<FailureStudy> {
