@@ -257,6 +257,15 @@ it.each([
   expect(errorsOf(`\n  ${section}`)).toEqual([expect.stringMatching(error)]);
 });
 
+it("accepts prices for systems that only some candidates have", () => {
+  const section = `
+  candidates: { a: {}, b: { services: { t: { serviceTime: 1ms } }, clients.users.calls: t } }
+  minimize: cost
+prices: { replicaHour: { s: 1, t: 2 } }`;
+  expect(errorsOf(section)).toEqual([]);
+  expect(errorsOf(section.replace("t: 2", "u: 2"))).toEqual([expect.stringContaining('unknown system "u"')]);
+});
+
 it("rejects a --set that every cell overrides", () => {
   const section = `\n  candidates: { a: { network.loss: 1% } }\n  maximize: availability`;
   expect(errorsOf(section, [["network.loss", "0"]])).toEqual([

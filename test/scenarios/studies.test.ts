@@ -60,7 +60,8 @@ test("a cache is the cheapest way to scale reads, and only shards scale writes",
 });
 
 test("no store is both linearizable and available when the majority is cut off", async () => {
-  const { candidates, cell, mean } = await load("stores");
+  const { candidates, cell, mean, tradeOffPoints } = await load("stores");
+  expect(tradeOffPoints.map(({ title }) => title)).toContain('"sloppy quorum" instead of "strict quorum" (cluster.options)');
   const partition = "majority partition";
   const linearizable = candidates.filter(({ name }) => cell(name, partition).consistency === "linearizable");
   expect(linearizable.map(({ name }) => name)).toEqual(expect.arrayContaining(["Raft", "Multi-Paxos", "ABD", "fenced backups"]));

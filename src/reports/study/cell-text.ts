@@ -113,6 +113,8 @@ export function describeScenario({
 export interface CellChecks {
   /** Set if several consistency models are checked: the strongest ones that held in every run. */
   readonly consistency?: string;
+  /** Whether all of those models held. */
+  readonly isConsistent?: boolean;
   /** The other checks that some run violated. */
   readonly violated: readonly string[];
 }
@@ -141,7 +143,7 @@ export function checksOf(runs: readonly StudyRun[]): CellChecks {
         ? "unknown"
         : "none"
       : `${isOpen ? "at least " : ""}${strongest.join(", ")}`;
-  return { consistency, violated };
+  return { consistency, isConsistent: held.length === ranked.length, violated };
 }
 
 /** States the number of runs and the confidence level. */

@@ -52,20 +52,20 @@ export interface StudyFindings {
 /** @param chosen - The candidates that must meet every requirement. Default: the study's `decision`, if it has one. */
 export function findingsOf(result: StudyResult, chosen: readonly string[] = []): StudyFindings {
   const names = chosen.length > 0 ? chosen : [result.plan.decision ?? []].flat();
-  const points = result.points.filter(({ effects }) => effects.length > 0);
+  const points = result.points
+    .map((point) => describePoint(result, point))
+    .filter(({ effects }) => effects.length > 0);
   return {
     ...conclude(result, names),
     front: describeFront(result),
-    tradeOffPoints: points.filter(isTradeOff).map((point) => describePoint(result, point)),
-    sensitivityPoints: points
-      .filter((point) => !isTradeOff(point))
-      .map((point) => describePoint(result, point)),
+    tradeOffPoints: points.filter(isTradeOff),
+    sensitivityPoints: points.filter((point) => !isTradeOff(point)),
     risks: result.candidates.flatMap((_, candidate) => risksOf(result, candidate)),
     notes: notesOf(result),
   };
 }
 
-function isTradeOff({ effects }: SensitivityPoint): boolean {
+function isTradeOff({ effects }: PointFinding): boolean {
   return new Set(effects.map(({ isBetter }) => isBetter)).size > 1;
 }
 
@@ -138,26 +138,50 @@ function describePoint(result: StudyResult, point: SensitivityPoint): PointFindi
   const { candidates, columns } = result;
   const { candidate } = point;
   const own = quote(candidates[candidate]!);
-  const effects = point.effects
-    .toSorted((a, b) => Number(b.isBetter) - Number(a.isBetter))
-    .map((effect) => {
-      const { column: at, isBetter, before, after, values, elasticity } = effect;
-      const column = columns[at]!;
-      const [from, to] = [before, after].map((outcome) => formatOutcome(column, outcome)[0]);
-      const label = columnLabel(result, column, isBinary(column) ? column.label : column.metric);
-      const change = values === undefined ? "" : ` as it goes from ${values[0]} to ${values[1]}`;
-      const strength = elasticity === undefined ? "" : ` Elasticity: ${formatElasticity(elasticity)}.`;
-      const text = `${isBetter ? "Improves" : "Worsens"} ${label}: ${from!} → ${to!}${change}.${strength}`;
-      return { candidate, isBetter, elasticity, text, run: runAfter(result, point, effect) };
-    });
+  const effects = point.effects.map((effect) => {
+    const { column: at, isBetter, before, after, values, elasticity } = effect;
+    const column = columns[at]!;
+    const [from, to] = [before, after].map((outcome) => formatOutcome(column, outcome)[0]);
+    const label = columnLabel(result, column, isBinary(column) ? column.label : column.metric);
+    const change = values === undefined ? "" : ` as it goes from ${values[0]} to ${values[1]}`;
+    const strength = elasticity === undefined ? "" : ` Elasticity: ${formatElasticity(elasticity)}.`;
+    const text = `${isBetter ? "Improves" : "Worsens"} ${label}: ${from!} → ${to!}${change}.${strength}`;
+    return { candidate, isBetter, elasticity, text, run: runAfter(result, point, effect) };
+  });
   return {
     title:
       point.kind === "setting"
         ? `Increasing ${point.setting}${candidates.length === 1 ? "" : ` in ${own}`}`
         : `${own} instead of ${quote(candidates[point.reference]!)} (${formatList(point.settings)})`,
     // Two requirements can limit the same metric.
-    effects: Array.from(groupBy(effects, ({ text }) => text).values(), ([first]) => first!),
+    effects: [
+      ...Array.from(groupBy(effects, ({ text }) => text).values(), ([first]) => first!),
+      ...(point.kind === "decision" ? effectsOnChecks(result, point.reference, candidate) : []),
+    ].sort((a, b) => Number(b.isBetter) - Number(a.isBetter)),
   };
+}
+
+/** Returns the scenario's `checks` that one of two candidates passes in every run, and the other in none. */
+function effectsOnChecks(result: StudyResult, reference: number, candidate: number): PointFinding["effects"] {
+  if (result.seeds < MIN_COMPARED_SEEDS) return [];
+  return result.plan.scenarios.flatMap(({ name, criteria }, scenario) =>
+    [true, false].flatMap((isBetter) => {
+      const [passing, failing] = (isBetter ? [candidate, reference] : [reference, candidate]).map(
+        (index) => result.candidates[index]!.runs[scenario]!,
+      );
+      const names = Object.keys(passing![0]!.checks).filter(
+        (check) =>
+          criteria.every(({ label }) => label !== check) &&
+          passing!.every(({ checks }) => checks[check] === "valid") &&
+          failing!.every(({ checks }) => checks[check] === "invalid"),
+      );
+      const where = result.plan.scenarios.length === 1 ? "" : ` in "${name}"`;
+      const text = `${isBetter ? "No longer violates" : "Violates"} ${formatList(names, ", ", "check")}${where}.`;
+      return names.length === 0
+        ? []
+        : { candidate, isBetter, text, run: runOf(result, candidate, scenario, 0) };
+    }),
+  );
 }
 
 function runAfter(

@@ -25,6 +25,8 @@ export function defaultAxes(result: StudyResult): readonly [x: number, y: number
   const { columns, candidates } = result;
   const isDistinct = (at: number): boolean =>
     candidates.some(({ outcomes }) => outcomes[at]!.versusBest?.order === "worse");
+  const isMissed = (at: number): boolean =>
+    candidates.some(({ outcomes }) => outcomes[at]!.status === "missed");
   const usable = axisColumns(result).slice(0, MAX_AXES);
   let best: { readonly axes: readonly [number, number]; readonly score: number } | undefined;
   for (const x of usable)
@@ -35,7 +37,10 @@ export function defaultAxes(result: StudyResult): readonly [x: number, y: number
       const front = paretoFront(points, { x: columns[x]!.isHigherBetter, y: columns[y]!.isHigherBetter });
       const conflict = isDistinct(x) && isDistinct(y) ? new Set(front.map((point) => point.x)).size : 0;
       const score =
-        points.length * (candidates.length + 1) + conflict + (columns[x]!.metric!.includes("cost") ? 0.5 : 0);
+        points.length * (candidates.length + 1) +
+        conflict +
+        (columns[x]!.metric!.includes("cost") ? 0.5 : 0) +
+        (isMissed(y) ? 0.25 : 0);
       if (points.length > 1 && score > (best?.score ?? 0)) best = { axes: [x, y], score };
     }
   return best?.axes;

@@ -37,7 +37,7 @@ export function checkNames(sections: Sections, yaml: DataToValidate, resolved: R
     ...problems.options,
     ...checkNodeLists(sections, nodes),
     ...checkNetwork(sections, nodes),
-    ...checkPrices(sections, nodes),
+    ...checkPrices(sections, nodes, yaml),
     ...checkWorkloads(sections, nodes),
     ...(serviceSupport?.checkDiscovery(sections, nodes) ?? []),
     ...checkSharedClients(sections, nodes),

@@ -1,17 +1,22 @@
-import { formatList } from "../../base/index.ts";
+import { asRecord, formatList } from "../../base/index.ts";
 import { OTHER_SYSTEMS, ownerOf, regionEntriesByNode, zoneNamesOf } from "../compile/billing.ts";
 import { regionMembers } from "../compile/regions.ts";
 import { unknownKeys, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
+import type { DataToValidate } from "../parse/yaml-text.ts";
 import { isController, isStore } from "../topology/systems.ts";
 
 /** Validates the system names in `prices`, the locations that traffic prices depend on, and `valueSize`. */
-export function checkPrices(sections: Sections, nodes: Nodes): Diagnostic[] {
+export function checkPrices(
+  sections: Sections,
+  nodes: Nodes,
+  { data, original = data }: DataToValidate,
+): Diagnostic[] {
   const { prices = {} } = sections;
   const { systems, areReplicasKnown } = nodes;
   if (!areReplicasKnown) return [];
   const owners = systems.flatMap((system) => (isController(system) ? [] : (ownerOf(system, systems) ?? [])));
-  const accepted = [...new Set(owners), OTHER_SYSTEMS];
+  const accepted = [...new Set([...owners, ...systemsInStudy(sections, original)]), OTHER_SYSTEMS];
   return [
     ...Object.entries(prices).flatMap(([key, price]) =>
       typeof price === "object" ? unknownKeys(Object.keys(price), ["prices", key], "system", accepted) : [],
@@ -27,6 +32,17 @@ export function checkPrices(sections: Sections, nodes: Nodes): Diagnostic[] {
         accepted: ["`requestSize` and `responseSize` on a service or its endpoints"],
       })),
   ];
+}
+
+/** Returns the systems that any candidate of the scenario's study has. One price list serves all candidates. */
+function systemsInStudy({ study }: Sections, original: unknown): string[] {
+  if (study === undefined) return [];
+  const designs = Object.values(study.candidates).flatMap((candidate) => [candidate, candidate.with]);
+  return [original, ...designs].flatMap((design) =>
+    Object.entries(asRecord(design)).flatMap(([key, value]) =>
+      key === "services" ? Object.keys(asRecord(value)) : (/^services\.([^.]+)$/.exec(key)?.[1] ?? []),
+    ),
+  );
 }
 
 /** Reports the first node that `network.regions` places in more than one region or zone. */

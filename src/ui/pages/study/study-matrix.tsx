@@ -92,12 +92,13 @@ export function StudyMatrix({
 
 function CellValues({ result, candidate, scenario }: CellProps): ReactNode {
   const { outcomes, runs } = result.candidates[candidate]!;
-  const { consistency } = checksOf(runs[scenario]!);
+  const { consistency, isConsistent } = checksOf(runs[scenario]!);
   return (
     <>
       {consistency !== undefined && (
         <span className="study-value">
-          <span className="second">consistency</span> <b>{consistency}</b>
+          <span className="second">consistency</span>{" "}
+          <b className={isConsistent === true ? undefined : "study-weaker"}>{consistency}</b>
         </span>
       )}
       {result.columns.map((column, at) => {
@@ -110,7 +111,7 @@ function CellValues({ result, candidate, scenario }: CellProps): ReactNode {
             <span className="second">{column.label}</span>{" "}
             <span>
               {outcome.status !== undefined && <VerdictShape verdict={STATUS_MARKS[outcome.status]} />}
-              <b>{value}</b> <span className="second">{interval}</span>{" "}
+              <b>{value}</b> <span className="study-interval second">{interval}</span>{" "}
               <span className={status === "met" || status === "missed" ? "visually-hidden" : undefined}>
                 {status}
               </span>{" "}
