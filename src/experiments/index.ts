@@ -55,7 +55,7 @@ export {
 export * from "./study/analyze.ts";
 export { isBinary } from "./study/criteria.ts";
 export type { Observation, StudyRun } from "./study/jobs.ts";
-export { MIN_COMPARED_SEEDS, type Outcome, type RequirementStatus } from "./study/outcomes.ts";
+export { MIN_COMPARED_SEEDS, type Outcome } from "./study/outcomes.ts";
 export { planStudy, type StudyPlan } from "./study/plan.ts";
 export { Study } from "./study/study.ts";
 export * from "./sweep/provenance.ts";

@@ -58,7 +58,7 @@ export function formatEstimateValue(value: number, halfWidth: number): string {
  * Returns how many decimal places are needed to print the number `size` with two significant digits, such as 3 for
  * 0.012.
  */
-export function decimalPlacesFor(size: number): number {
+function decimalPlacesFor(size: number): number {
   return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
 }
 

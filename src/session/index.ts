@@ -33,7 +33,6 @@ export * from "./documents.ts";
 export { NO_CAUSE } from "../kernel/index.ts";
 export { EventKind, isDrop, isMessage } from "../runtime/index.ts";
 export {
-  decimalPlacesFor,
   displayUnitOf,
   formatEstimateValue,
   formatMetric,

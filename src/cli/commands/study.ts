@@ -46,7 +46,7 @@ export function defineStudy(command: Command, exit: (code: ExitCode) => void): v
     .option(
       "--candidate <name>",
       "Run only this candidate, and fail unless it meets every requirement; repeatable",
-      (name: string, names: readonly string[] = []) => [...names, name],
+      (name: string, names: readonly string[] | undefined) => [...(names ?? []), name],
     )
     .option("--seeds <n>", "Use the seeds 1 to n (default: the study's)", integerParser(MAX_STUDY_SEEDS))
     .addOption(confidenceOption())

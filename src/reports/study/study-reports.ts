@@ -179,15 +179,15 @@ function argumentsOf(
       withInterval(formatOutcome(column, outcome)),
       runOf(result, candidate, column.scenario, outcome.worst),
     );
-    const rivals = candidates.flatMap((other, index) =>
-      index === candidate ? [] : [other.outcomes[at]!.versusBest?.order],
-    );
-    const isBest =
-      outcome.versusBest === undefined && rivals.length > 0 && rivals.every((order) => order === "worse");
+    // The candidate with the best mean has no comparison.
+    const orders = candidates.map((other) => other.outcomes[at]!.versusBest?.order ?? "same");
+    const isBest = orders[candidate] === "same" && orders.includes("worse") && !orders.includes("unknown");
+    const isTied = orders.filter((order) => order !== "worse").length > 1;
     const label = escape(columnLabel(result, column, column.metric ?? column.label));
     const versus = escape(formatVersusBest(column, outcome));
     if (outcome.status !== undefined && outcome.status !== "met") return [];
-    if (isBest) return `Good, because it has the best ${label}: ${value}.`;
+    if (isBest && !(isTied && column.isRequired))
+      return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;
     const order = outcome.versusBest?.order;
     if (outcome.status === "met" && candidates.some((other) => other.outcomes[at]!.status === "missed"))
       return `Good, because it meets ${escape(columnLabel(result, column))} with ${value}${order === "worse" ? `, although that is ${versus}` : ""}.`;
