@@ -53,8 +53,10 @@ export {
   formatScope,
 } from "./long-runs.ts";
 export * from "./study/analyze.ts";
+export { checksOf, type CellChecks } from "./study/checks.ts";
+export { MAX_STUDY_SEEDS } from "../scenario/index.ts";
 export { isBinary } from "./study/criteria.ts";
-export type { Observation, StudyRun } from "./study/jobs.ts";
+export type { Observation } from "./study/jobs.ts";
 export { MIN_COMPARED_SEEDS, type Outcome } from "./study/outcomes.ts";
 export { planStudy, type StudyPlan } from "./study/plan.ts";
 export { Study } from "./study/study.ts";

@@ -1,8 +1,7 @@
 import type { Command } from "commander";
 import { groupBy, shellQuote } from "../../base/index.ts";
-import { resultRecordOf, Study, studyJobs, type StudyResult } from "../../experiments/index.ts";
+import { checksOf, resultRecordOf, Study, studyJobs, type StudyResult } from "../../experiments/index.ts";
 import {
-  checksOf,
   describeMethod,
   describeScenario,
   findingsOf,

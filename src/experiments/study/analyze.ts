@@ -1,6 +1,7 @@
 /** Derives a study's matrix, Pareto front, sensitivity points and trade-off points from its runs. */
 import { worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { SampleMean } from "../statistics/sample-mean.ts";
+import { checkVerdictsOf } from "./checks.ts";
 import { isBinary, magnitudeOf, type Criterion } from "./criteria.ts";
 import type { StudyRun } from "./jobs.ts";
 import {
@@ -173,14 +174,6 @@ export function analyzeStudy(
 }
 
 const VERDICTS = { met: "valid", missed: "invalid", borderline: "unknown", unknown: "unknown" } as const;
-
-/** Returns the worst verdict of each check over some runs. A run that stopped early makes it unknown. */
-export function checkVerdictsOf(runs: readonly StudyRun[]): Map<string, Verdict> {
-  const names = new Set(runs.flatMap(({ checks }) => Object.keys(checks)));
-  return new Map(
-    Array.from(names, (name) => [name, worstVerdict(runs.map(({ checks }) => checks[name] ?? "unknown"))]),
-  );
-}
 
 /** Returns the index of the outcome with the best mean, if any mean is known. */
 function bestOf({ isHigherBetter }: Criterion, outcomes: readonly Outcome[]): number | undefined {

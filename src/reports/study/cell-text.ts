@@ -1,8 +1,6 @@
 /** The text of a study's matrix, which the CLI, the web app and the reports share. */
 import { formatList, formatNumber, formatTime, pluralize, toPercent } from "../../base/index.ts";
-import { levelsOf, weakerThan } from "../../checkers/index.ts";
 import {
-  checkVerdictsOf,
   isBinary,
   type Observation,
   type Outcome,
@@ -11,9 +9,8 @@ import {
   type StudyColumn,
   type StudyPlan,
   type StudyResult,
-  type StudyRun,
 } from "../../experiments/index.ts";
-import { isFractionMetric, isSelfCheck } from "../../scenario/index.ts";
+import { isFractionMetric } from "../../scenario/index.ts";
 import { formatEstimateCells, formatMetric, halfWidthOf } from "../../session/index.ts";
 import type { RunRef } from "../document.ts";
 
@@ -107,43 +104,6 @@ export function describeScenario({
   const text =
     description ?? (conditions.length === 0 ? "No changes or faults." : `${formatList(conditions, "; ")}.`);
   return `${text} Each run lasts ${formatTime(untilUs)}.`;
-}
-
-/** The outcome of the scenario's own `checks` in one cell. */
-export interface CellChecks {
-  /** Set if several consistency models are checked: the strongest ones that held in every run. */
-  readonly consistency?: string;
-  /** Whether all of those models held. */
-  readonly isConsistent?: boolean;
-  /** The other checks that some run violated. */
-  readonly violated: readonly string[];
-}
-
-export function checksOf(runs: readonly StudyRun[]): CellChecks {
-  const verdicts = checkVerdictsOf(runs);
-  const [levels = []] = (["objects", "transactions"] as const)
-    .map((family) => levelsOf(family))
-    .toSorted(
-      (a, b) =>
-        b.filter(({ name }) => verdicts.has(name)).length - a.filter(({ name }) => verdicts.has(name)).length,
-    );
-  const checked = levels.filter(({ name }) => verdicts.has(name));
-  const ranked = checked.length < 2 ? [] : checked;
-  const violated = Array.from(verdicts).flatMap(([name, verdict]) =>
-    verdict === "invalid" && (isSelfCheck(name) || !ranked.some((level) => level.name === name)) ? name : [],
-  );
-  if (ranked.length === 0) return { violated };
-  const held = ranked.filter(({ name }) => verdicts.get(name) === "valid");
-  const implied = new Set(held.flatMap(({ name }) => weakerThan(levels, name)));
-  const strongest = held.flatMap(({ name }) => (implied.has(name) ? [] : name));
-  const isOpen = ranked.some(({ name }) => verdicts.get(name) === "unknown" && !implied.has(name));
-  const consistency =
-    strongest.length === 0
-      ? isOpen
-        ? "unknown"
-        : "none"
-      : `${isOpen ? "at least " : ""}${strongest.join(", ")}`;
-  return { consistency, isConsistent: held.length === ranked.length, violated };
 }
 
 /** States the number of runs and the confidence level. */

@@ -1,6 +1,7 @@
 /** The conclusions of a study, as sentences that the CLI, the web app and the reports share. */
 import { formatList, formatWordList, groupBy, pluralize } from "../../base/index.ts";
 import {
+  checksOf,
   isBinary,
   MIN_COMPARED_SEEDS,
   type CandidateResult,
@@ -11,7 +12,6 @@ import {
 import { worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { RunRef } from "../document.ts";
 import {
-  checksOf,
   columnLabel,
   formatElasticity,
   formatObservation,

@@ -1,10 +1,15 @@
 /** The two reports of a study: its result, and a decision record in the format of MADR 4.0 (adr.github.io/madr). */
 import { formatList, formatSettingLabel, formatWordList, groupBy, shorten } from "../../base/index.ts";
-import { Study, studyJobs, type CandidateResult, type StudyResult } from "../../experiments/index.ts";
+import {
+  checksOf,
+  Study,
+  studyJobs,
+  type CandidateResult,
+  type StudyResult,
+} from "../../experiments/index.ts";
 import type { ReportContext } from "../context.ts";
 import { blank, escape, prose, list, table, type ReportDocument } from "../document.ts";
 import {
-  checksOf,
   columnLabel,
   describeMethod,
   describeScenario,

@@ -1,7 +1,12 @@
 /** The result of a study as `lightcone study --json` prints it, and as the library returns it. */
-import type { Outcome, SampleMean, StudyResult } from "../../experiments/index.ts";
+import {
+  checksOf,
+  type CellChecks,
+  type Outcome,
+  type SampleMean,
+  type StudyResult,
+} from "../../experiments/index.ts";
 import type { Verdict } from "../../scenario/index.ts";
-import { checksOf, type CellChecks } from "./cell-text.ts";
 import type { PointFinding, StudyFindings } from "./findings.ts";
 
 export interface StudySummary {

@@ -1,7 +1,6 @@
 import { useState, type ReactNode } from "react";
-import type { StudyResult } from "../../../experiments/index.ts";
+import { checksOf, type StudyResult } from "../../../experiments/index.ts";
 import {
-  checksOf,
   describeScenario,
   formatObservation,
   formatOutcome,

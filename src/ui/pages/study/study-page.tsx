@@ -1,6 +1,7 @@
 import { useMemo, useRef, useState, type ReactNode } from "react";
 import { groupBy } from "../../../base/index.ts";
 import {
+  MAX_STUDY_SEEDS,
   runExperiment,
   Study,
   studyJobs,
@@ -17,7 +18,6 @@ import {
   type Finding,
   type PointFinding,
 } from "../../../reports/index.ts";
-import { MAX_STUDY_SEEDS } from "../../../scenario/index.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
