@@ -53,6 +53,8 @@ export interface ReportFormat {
   readonly docPage?: string;
   /** The options that `write` reads. Any other option is an input error. */
   readonly options?: readonly ReportOptionName[];
+  /** Whether all runs use the seeds 1, 2, 3 and so on, instead of `ReportContext.seed`. Default: false. */
+  readonly hasOwnSeeds?: boolean;
   /** Whether a design document includes this format's sections. Default: false. */
   readonly isPartOfDesign?: boolean;
   /**

@@ -24,6 +24,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     description:
       "An architecture decision record in the MADR format, with the study's result as its evidence.",
     docPage: "studies",
+    hasOwnSeeds: true,
     write: writeAdr,
   },
   {
@@ -31,6 +32,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     label: "Trade-off study",
     description: "The study's matrix, Pareto front, trade-off points, sensitivity points and risks.",
     docPage: "studies",
+    hasOwnSeeds: true,
     isPartOfDesign: true,
     write: writeTradeoffs,
   },
@@ -97,7 +99,7 @@ export async function writeReport(format: ReportFormat, request: ReportRequest):
         ]),
     ...blocks,
     ...assumptionsSection(assumedSettings),
-    `Simulated with ${doc.link(`${ENGINE} and seed ${seed}`, { set: [], seed, atUs: 0 })}.`,
+    `Simulated with ${doc.link(format.hasOwnSeeds ? ENGINE : `${ENGINE} and seed ${seed}`, { set: [], seed, atUs: 0 })}.`,
   ]);
 }
 

@@ -180,6 +180,7 @@ export {
 export { callsBetween } from "./topology/call-graph.ts";
 export { namesInUse, systemsInUse } from "./topology/reachability.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
+export { findUnbilledTraffic } from "./warnings/cost.ts";
 export { linksOf } from "./warnings/ineffective-settings.ts";
 export { describeLargeRun } from "./warnings/history-size.ts";
 export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";

@@ -29,6 +29,13 @@ it.each([
   ["a change breaks every candidate", text, ["--set", "network.latency=5ms"], 1, /No candidate meets/],
   ["the runs stop early", text, ["--set", "run.limits.events=50"], 2, /do not decide/],
   ["a candidate is unknown", text, ["--candidate", "smal"], 3, /did you mean "small"/],
+  [
+    "the selected candidate overrides a --set",
+    text,
+    ["--candidate", "large", "--set", "services.shop.replicas=5"],
+    3,
+    /no effect/,
+  ],
   ["there is no study", text.replace(/study:.*/s, ""), [], 3, /has no `study`/],
 ])("has an exit code for CI if %s", async (_, scenario, flags, expected, message) => {
   const { code, out, err } = await run("study", write("shop.yaml", scenario), ...flags);
@@ -50,6 +57,9 @@ it("prints JSON that rerun reproduces", async () => {
     candidates: [{ scenarios: [{ criteria: [{ values: [10, 10, 10] }, {}] }] }],
   });
   expect((await run("rerun", write("result.json", out))).code).toBe(0);
+  expect(
+    (await run("rerun", write("result.json", out.replace(/(?<="digest": ?")\w+/, "0".repeat(64))))).code,
+  ).toBe(1);
 });
 
 async function report(format: string, scenario: string): Promise<string> {
@@ -76,7 +86,13 @@ it("writes a decision record with the sections of MADR, and leaves the decision 
   expect(decided).toContain('Chosen option: "large", because **TODO:**');
   const consequences = /### Consequences(.*)### Confirmation/s.exec(decided)![1];
   expect(consequences).toContain("Good, because it has the best latency mean: <10 ms>.");
-  expect(consequences).toContain("Bad, because cost is <1,460.00>, which is 730.00 more than small.");
+  expect(consequences).toContain(
+    "Bad, because cost is <1,460.00>, which is 730.00 more than small (misses a requirement).",
+  );
+});
+
+it("rejects a seed, which a study does not use", async () => {
+  expect((await run("report", write("shop.yaml", text), "--format", "adr", "--seed", "7")).code).toBe(3);
 });
 
 it("writes the matrix, a figure and the trade-off point", async () => {

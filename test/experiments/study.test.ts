@@ -109,6 +109,7 @@ describe("requirements", () => {
       "with: { clients.users.rate: 5/s }, require: metric(latency p99.9) < 1s",
       /needs 2995/,
     ],
+    ["an availability has too few requests", "require: metric(availability) > 99.99%", /needs 29956/],
     [
       "a run stops at a limit",
       "with: { run.limits.events: 100 }, require: metric(availability) > 99%",
@@ -137,6 +138,68 @@ describe("requirements", () => {
     );
     expect((await run(section, QUEUE, { candidates: ["fast", "slow"] })).verdict).toBe("invalid");
   });
+});
+
+describe("cost", () => {
+  const system = `${QUEUE.replace("5ms)", "20ms), replicas: 3")}\nprices: { replicaHour: 0.1 }`;
+  const statusOf = async (settings: string, span = "") =>
+    column(
+      await run(
+        `\n  seeds: 3\n  candidates: { a: { ${settings} } }\n  require: metric(cost${span}) < 400`,
+        system,
+      ),
+    )[0]!;
+
+  it("is unknown while an autoscaler adds replicas, unless a time span is selected", async () => {
+    // A demand of two replicas at a target of 25% needs eight, which cost 584.
+    const autoscaled = "services.s.maxReplicas: 10, services.s.autoscale: { target: 25% }, run.until: 20s";
+    expect(await statusOf(autoscaled)).toMatchObject({ status: "unknown", estimate: undefined });
+    expect((await statusOf(autoscaled, " to 10s")).estimate!.value).toBeCloseTo(219, 6);
+  });
+
+  it("is only a lower bound if a system with priced traffic has no zone", async () => {
+    const settings =
+      "prices.crossZoneGB: 1, services.s.zones: [a, b, c], services.lb: { program: load-balancer, calls: s }, clients.users.calls: lb";
+    expect(await statusOf(settings, " to 9s")).toMatchObject({ status: "unknown", isLowerBound: true });
+  });
+
+  it("of fixed replicas is known despite an overload", async () => {
+    expect((await statusOf("clients.users.rate: 200/s")).status).toBe("met");
+  });
+
+  it.each(["program: raft, options: { reads: log }", "program: multi-paxos"])(
+    "of replication does not depend on the size of the values that are read (%s)",
+    async (program) => {
+      const store = QUEUE.replace("serviceTime: exponential(5ms)", `${program}, nodes: 3`)
+        .replace("policy: {}", "policy: { preset: failover, timeout: 1s }")
+        .replace("{ latency: 0 }", "{ regions: { a: [s1], b: [s2], c: [s3] } }\nprices: { crossZoneGB: 1 }");
+      const section = `\n  seeds: 1\n  candidates: { a: {}, b: { services.s.valueSize: 100kB } }\n  minimize: cost to 9s`;
+      const [small, large] = column(await run(section, store)).map(({ estimate }) => estimate!.value);
+      expect(small).toBeGreaterThan(0);
+      expect(large).toBe(small);
+    },
+  );
+});
+
+it("finds that one attempt fewer misses a requirement", async () => {
+  const system = QUEUE.replace("5ms)", "1ms), errorRate: 2%").replace(
+    "policy: {}",
+    "policy: { retry: { maxAttempts: 2 } }",
+  );
+  const { risks } = await run(
+    `\n  seeds: 5\n  require: metric(availability) > 99%\n  sensitivity: clients.users.policy.retry.maxAttempts`,
+    system,
+  );
+  expect(risks.map(({ text }) => text)).toEqual([
+    "availability > 99%: missed if clients.users.policy.retry.maxAttempts is 1.",
+  ]);
+});
+
+it("warns that closed-loop clients hide an outage", async () => {
+  const section = `\n  seeds: 1\n  scenarios: { x: { faults: [{ at: 2s, pause: s, for: 6s }], maximize: availability } }`;
+  expect((await run(section, QUEUE.replace("rate: 100/s", "thinkTime: 100ms"))).notes.join()).toMatch(
+    /Closed-loop/,
+  );
 });
 
 describe("comparisons", () => {
@@ -236,6 +299,11 @@ it.each([
     /^s.yaml:10:22: .*\("a" in "normal"\)/,
   ],
   ["require: [metric(availability) > 99%, metric(latncy p99) < 1s]", /^s.yaml:10:41: unknown metric/],
+  ["require: p99 < 200ms", /must refer to a metric or a check/],
+  [
+    "candidates: { a: { services.c: { program: cache, calls: s }, clients.users.calls: c } }\n  minimize: latency mean",
+    /Set clients.users.keys/,
+  ],
   ["minimize: cost", /^s.yaml:10:\d+: .*`prices`/],
   [
     "scenarios: { x: { faults: [{ at: 1s, crash: t1 }], maximize: availability } }",

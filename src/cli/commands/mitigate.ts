@@ -72,13 +72,13 @@ async function mitigate(name: string, options: MitigateOptions): Promise<ExitCod
   if (errors !== undefined) return printInputErrors(errors, json);
   const ranking = comparison.result();
   const title = comparison.plan?.title ?? name;
+  const digest = digestResult([ranking], ended === undefined);
   if (json) {
     const record = resultRecordOf(
       source.value,
       options,
       ranking.seeds === 0 ? "none" : `1 to ${ranking.seeds}`,
     );
-    const digest = digestResult([ranking], ended === undefined);
     printJson({ title, ...ranking, ...record, digest, ended, wallMs });
   } else printLine(describe(title, ranking, options.set), false);
   if (ended !== undefined)

@@ -130,7 +130,11 @@ async function report(name: string, options: ReportFlags): Promise<ExitCode> {
   return written.isIncomplete ? EXIT.unknown : EXIT.valid;
 }
 
-function findUnusedOptions(format: ReportFormat, options: ReportOptions): InputError[] {
+function findUnusedOptions(format: ReportFormat, options: ReportFlags): InputError[] {
+  if (format.hasOwnSeeds && options.seed !== undefined) {
+    const problem = `the format "${format.name}" does not use this option; it runs the seeds 1 to \`study.seeds\``;
+    return [{ file: "--seed", line: 0, column: 0, problem }];
+  }
   return OPTION_NAMES.flatMap((name) => {
     if (options[name] === undefined || format.options?.includes(name)) return [];
     const readers = REPORT_FORMATS.filter((one) => one.options?.includes(name)).map((one) => one.name);

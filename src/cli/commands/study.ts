@@ -70,14 +70,14 @@ async function runStudy(name: string, flags: StudyFlags): Promise<ExitCode> {
   const findings = result && findingsOf(result, flags.candidate);
   // The remaining seeds could still miss a requirement.
   const verdict = ended === undefined ? findings!.verdict : "unknown";
+  const summary = result && summarizeStudy(result, findings!);
+  const digest = digestResult([summary], ended === undefined);
   if (json) {
-    const summary = result && summarizeStudy(result, findings!);
     const record = resultRecordOf(
       source.value,
       flags,
       result === undefined ? "none" : `1 to ${result.seeds}`,
     );
-    const digest = digestResult([summary], ended === undefined);
     printJson({ ...summary, verdict, ...record, digest, ended, wallMs });
   } else if (result !== undefined) {
     const replay = replayHint(name, flags.set, findings!);
@@ -88,7 +88,7 @@ async function runStudy(name: string, flags: StudyFlags): Promise<ExitCode> {
   }
   if (ended !== undefined)
     printLine(
-      `Stopped after ${result?.seeds ?? 0} of ${study.seeds} seeds (${STOP_REASON_TEXT[ended]}).`,
+      `Stopped ${result === undefined ? "before the first seed had finished" : `after ${result.seeds} of ${study.seeds} seeds`} (${STOP_REASON_TEXT[ended]}).`,
       true,
     );
   return ended === undefined ? exitCodeOf(verdict) : EXIT.unknown;

@@ -54,6 +54,7 @@ export const RECORDED_SWITCHES: readonly string[] = [
 export const RECORDED_FLAGS: readonly string[] = [
   ...RECORDED_SWITCHES,
   "--baseline",
+  "--candidate",
   "--capacity",
   "--column",
   "--condition",

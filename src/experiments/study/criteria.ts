@@ -81,6 +81,7 @@ function parseRequirement(claim: Claim, bounded: Objective["bounded"]): ParsedCr
   const { expression, expect } = claim;
   const label = expect
     .replaceAll(/metric\(([^()]*)\)/g, (_, text: string) => metricText(text))
+    .replace(/^recovered == 1$/, "recovered")
     .replaceAll(/check\(([^()]*)\)\s*==\s*valid/g, "$1");
   const passOrFail = { criterion: { label, isRequired: true, isHigherBetter: true }, claim };
   if (expression.kind !== "binary") return passOrFail;

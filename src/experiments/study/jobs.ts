@@ -6,6 +6,8 @@ import {
   createRun,
   evaluateRun,
   findSkippedFaults,
+  findUnbilledTraffic,
+  Topology,
   type Measurement,
   type Verdict,
 } from "../../scenario/index.ts";
@@ -46,6 +48,9 @@ export interface Observation extends Measurement {
   readonly evidence?: string;
 }
 
+/** The metrics that are only lower bounds if some traffic is not billed. */
+const TRAFFIC_COSTS = ["cost", "traffic-cost", "cost-per-million-requests"];
+
 export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOutput, readonly InputError[]> {
   if (job.kind === "plan") return planStudy(source, job.only);
   const parsed = parseVariant(source, job.set);
@@ -77,10 +82,23 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     bounded: claims.flatMap(({ expression }) => boundedBelow(expression)),
     objectives,
   });
+  const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
   const observations = criteria.map(({ claim, objective }): Observation => {
     const measured = objective && report.measurements![objectives.indexOf(objective)]!;
-    if (claim === undefined) return measured!;
-    const result = report.claims[claims.indexOf(claim)]!;
+    const result = claim && report.claims[claims.indexOf(claim)]!;
+    if (
+      unbilled !== undefined &&
+      typeof measured?.value === "number" &&
+      TRAFFIC_COSTS.includes(objective!.request.name)
+    ) {
+      const verdict = result?.verdict === "invalid" ? "invalid" : "unknown";
+      return {
+        ...measured,
+        bounds: [measured.value, Infinity],
+        ...(result && { verdict, evidence: unbilled.slice(0, -1) }),
+      };
+    }
+    if (claim === undefined || result === undefined) return measured!;
     // `check(…) == valid` is false for a check without a verdict, but the run then shows no violation.
     const undecided = report.checks.find(
       ({ name, verdict }) =>

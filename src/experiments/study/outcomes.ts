@@ -1,6 +1,6 @@
 /** The statistics of one criterion: its value for a design, whether that meets the limit, and how two designs differ. */
 import { createMoments } from "../../base/index.ts";
-import { proportionInterval } from "../statistics/confidence-intervals.ts";
+import { minSampleSize, proportionInterval } from "../statistics/confidence-intervals.ts";
 import {
   clampInterval,
   createTally,
@@ -87,14 +87,23 @@ export function outcomeOf(
       reason: observations.find(({ verdict }) => verdict === "unknown")?.evidence,
     };
   if (status !== "met") return { ...measured, status };
-  const tooFew = tooFewOf(requests);
+  const required = tooFewOf(requests)?.required ?? requestsToShow(criterion, observations, confidence);
   const untested = runs.every(({ skippedFault }) => skippedFault !== undefined)
     ? runs[0]!.skippedFault
-    : tooFew && `all runs together have ${requests} requests, and this percentile needs ${tooFew.required}`;
+    : requests < required
+      ? `all runs together have ${requests} requests, and this requirement needs ${required}`
+      : undefined;
   if (untested !== undefined) return { ...measured, status: "unknown", reason: untested };
   const isNearLimit =
     limit !== undefined && Math.abs(values[worst]! - limit) < CLOSE_MARGIN * magnitudeOf(criterion, limit);
   return { ...measured, status, isClose: isNearLimit || observations[worst]!.verdict !== "valid" };
+}
+
+/** Returns the number of requests without a failure that show an availability or error rate, or 0 for other criteria. */
+function requestsToShow(criterion: Criterion, [first]: readonly Observation[], confidence: number): number {
+  const { limit = 0, isHigherBetter } = criterion;
+  const isRequestFraction = first!.requests !== undefined && maxOf(criterion) === 1 && limit > 0 && limit < 1;
+  return isRequestFraction ? minSampleSize(isHigherBetter ? limit : 1 - limit, confidence) : 0;
 }
 
 /** Returns a run's value, or the lower bound of a value that is missing or only possibly infinite. */

@@ -1,5 +1,6 @@
 /** Validates a scenario's `study`, and lists the configurations to run. */
 import {
+  asRecord,
   err,
   firstErrors,
   formatFaultLabel,
@@ -12,6 +13,7 @@ import {
   type Result,
 } from "../../base/index.ts";
 import {
+  clientGroupsOf,
   defaultAt,
   findParam,
   findSettingConflicts,
@@ -19,6 +21,7 @@ import {
   locatePath,
   parsePath,
   plannedFaults,
+  programs,
   readYaml,
   settablePaths,
   startsWith,
@@ -147,7 +150,7 @@ class Planner {
     const planned = names.map((candidate) =>
       Object.keys(scenarios).map((name) => this.#planCell(candidate, name)),
     );
-    if (this.#errors.size === 0 && only.length === 0) this.#checkEffects();
+    if (this.#errors.size === 0) this.#checkEffects(only.length === 0);
     if (this.#errors.size > 0)
       return err(
         firstErrors([...this.#errors.values()].sort((a, b) => a.line - b.line || a.column - b.column)),
@@ -189,14 +192,15 @@ class Planner {
     for (const error of findSettingConflicts(this.#source, { reserved: RESERVED })) this.#report(error);
   }
 
-  #checkEffects(): void {
+  /** @param hasAll - Whether every candidate was planned. A setting under `sensitivity` may belong to only some. */
+  #checkEffects(hasAll: boolean): void {
     for (const setting of this.#source.set)
       if (!this.#effective.has(setting)) {
         const problem = "this would have no effect: the study overrides it in every run";
         this.#report({ file: `--set ${setting[0]}`, line: 0, column: 0, problem });
       }
     for (const [index, name] of this.#study.sensitivity.entries()) {
-      if (this.#effective.has(name)) continue;
+      if (!hasAll || this.#effective.has(name)) continue;
       const names = [...this.#base.params.map((param) => param.name), ...settablePaths(this.#base.written)];
       const { nearest, ...error } = unknownName(this.#locate(["sensitivity", index]), "setting", name, names);
       this.#report({
@@ -244,6 +248,12 @@ class Planner {
     const criteria = criteriaOf(scenario, maximized).map(({ criterion }) => criterion);
     for (const text of warningsOf(scenario, { recordsLeast: true }))
       this.#warnings.push({ text, cell: where });
+    const unkeyed = findUnstatedKeys(scenario);
+    if (unkeyed !== undefined) {
+      const problem = `the effect of a cache or of shards depends on the number of keys, which is 1 by default. Set ${unkeyed}`;
+      this.#report({ ...this.#locate(["candidates", candidate]), problem }, where);
+    }
+    if (hidesOutages(scenario)) this.#warnings.push({ text: CLOSED_LOOP_WARNING, cell: where });
     const metrics = Array.from(new Set(criteria.flatMap(({ metric }) => metric ?? [])));
     const set: SweepSet = [...settings.map(({ setting }) => setting), ...evaluationOf([], metrics)];
     const perturbations = this.#study.sensitivity.flatMap((setting) => {
@@ -313,7 +323,16 @@ class Planner {
     const parsed = parseVariant(this.#source, [...settings.map(({ setting }) => setting), ...evaluation]);
     if (parsed.ok) return { scenario: parsed.value, evaluation, maximized: textsOf(maximized) };
     // Parse each criterion on its own to locate the errors.
-    for (const { text, at } of requirements) this.#parse(settings, where, evaluationOf([text], []), at);
+    for (const { text, at } of requirements)
+      if (text.includes("(") || text === "recovered")
+        this.#parse(settings, where, evaluationOf([text], []), at);
+      else
+        this.#report({
+          ...this.#locate(at),
+          problem: "a requirement must refer to a metric or a check",
+          found: text,
+          accepted: ["metric(latency p99) < 200ms", "check(linearizable) == valid", "recovered"],
+        });
     for (const { text, at } of metrics) this.#parse(settings, where, evaluationOf([], [text]), at);
     if (this.#errors.size === 0) this.#parse(settings, where, evaluation, ["scenarios", name]);
     return undefined;
@@ -367,10 +386,11 @@ class Planner {
       { setting, values: [scaleValue(text, 1 - STEP), scaleValue(text, 1 + STEP)], relativeStep: 2 * STEP },
     ];
     if (Number.isInteger(value) && Number(value) > 0) {
-      const [count, step] = [Number(value), Math.round(STEP * Number(value))];
+      const [count, step] = [Number(value), Math.max(1, Math.round(STEP * Number(value)))];
       for (const [low, high] of [
-        [count - step, count + Math.max(1, step)],
-        [count - 1, count],
+        [count - step, count + step],
+        [count, count + step],
+        [count - step, count],
       ] as const)
         options.push({
           setting,
@@ -406,6 +426,35 @@ class Planner {
         where === undefined ? error : { ...error, problem: `${error.problem} (${where})` },
       );
   }
+}
+
+const CLOSED_LOOP_WARNING =
+  "Closed-loop clients send nothing while they wait, so an outage barely affects availability or latency percentiles. Give them a `rate`, or compare `goodput`.";
+
+/** Returns the path of a `keys` setting that generated load leaves out, although the scenario has a cache or shards. */
+function findUnstatedKeys({ written }: Scenario): string | undefined {
+  const entriesOf = (section: string) => Object.entries(asRecord(valueAtPath(written, [section])));
+  const isKeyed = entriesOf("services").some(
+    ([, system]) =>
+      programs[String(asRecord(system)["program"])]?.program.display.kind === "cache" ||
+      "shards" in asRecord(system),
+  );
+  const [name] =
+    entriesOf("clients").find(
+      ([, group]) =>
+        ["rate", "thinkTime"].some((key) => key in asRecord(group)) && !("keys" in asRecord(group)),
+    ) ?? [];
+  const path = ["clients", name ?? "", "keys"];
+  return isKeyed && name !== undefined && defaultAt(path, written) === 1 ? formatPath(path) : undefined;
+}
+
+function hidesOutages(scenario: Scenario): boolean {
+  return (
+    plannedFaults(scenario, "1").some(({ disabled }) => !disabled) &&
+    clientGroupsOf(scenario.document).some(
+      ({ workload }) => "thinkTime" in workload && workload.thinkTime !== undefined,
+    )
+  );
 }
 
 function locate(settings: Readonly<Record<string, unknown>> = {}, at: Path): Located[] {

@@ -1,5 +1,6 @@
 import {
   CLIENT_MESSAGES,
+  isReadOnly,
   type ClientReply,
   type ClientRequest,
   type MessageStyle,
@@ -103,9 +104,12 @@ const HEADER_BYTES = 40;
 const COMMAND_BYTES = 60;
 
 export function sizeBytes(message: AnyMessage, valueBytes = COMMAND_BYTES): number {
-  if (message.kind === "Promise") return HEADER_BYTES + valueBytes * message.accepted.length;
-  if (message.kind === "Chosen") return HEADER_BYTES + valueBytes * message.commands.length;
-  return message.kind === "Accept" ? HEADER_BYTES + valueBytes : HEADER_BYTES;
+  const add = (sum: number, command: Command): number =>
+    sum + (command === null || isReadOnly(command) ? COMMAND_BYTES : valueBytes);
+  if (message.kind === "Promise")
+    return message.accepted.map(([, { command }]) => command).reduce(add, HEADER_BYTES);
+  if (message.kind === "Chosen") return message.commands.reduce(add, HEADER_BYTES);
+  return message.kind === "Accept" ? add(HEADER_BYTES, message.command) : HEADER_BYTES;
 }
 
 /** A proposal number (§2.2), ordered by round and then by proposer, so that each is unique to one proposer. */

@@ -1,5 +1,6 @@
 import {
   CLIENT_MESSAGES,
+  isReadOnly,
   type ClientReply,
   type ClientRequest,
   type ClientResponse,
@@ -136,5 +137,9 @@ export function sizeBytes(message: AnyMessage, valueBytes = ENTRY_BYTES): number
     const { store, sessions } = message.snapshot.machine;
     return HEADER_BYTES + valueBytes * store.size + ENTRY_BYTES * sessions.size;
   }
-  return message.kind === "AppendEntries" ? HEADER_BYTES + valueBytes * message.entries.length : HEADER_BYTES;
+  if (message.kind !== "AppendEntries") return HEADER_BYTES;
+  return message.entries.reduce(
+    (sum, { command }) => sum + (command === null || isReadOnly(command) ? ENTRY_BYTES : valueBytes),
+    HEADER_BYTES,
+  );
 }

@@ -127,11 +127,18 @@ function describeFront({ candidates, seeds }: StudyResult): string[] {
   if (candidates.length < 2 || seeds < MIN_COMPARED_SEEDS) return [];
   const front = candidates.filter(({ dominatedBy }) => dominatedBy.length === 0);
   return [
-    `On the Pareto front: ${formatWordList(front.map((one) => quote(one) + (one.verdict === "invalid" ? " (misses a requirement)" : "")))}. No other candidate is shown to be better in one criterion and as good in the rest.`,
+    `On the Pareto front: ${formatWordList(front.map((one) => quote(one) + flawOf(one)))}. No other candidate is shown to be better in one criterion and as good in the rest.`,
     ...candidates
       .filter((one) => !front.includes(one))
       .map((one) => `${quote(one)} is dominated by ${listOf(one.dominatedBy.map((name) => ({ name })))}.`),
   ];
+}
+
+/** Returns a remark on a candidate that misses a requirement or violates a check, or else an empty string. */
+export function flawOf({ verdict, runs }: CandidateResult): string {
+  const violated = Array.from(new Set(runs.flatMap((cell) => checksOf(cell).violated)));
+  if (verdict === "invalid") return " (misses a requirement)";
+  return violated.length === 0 ? "" : ` (violates ${formatList(violated)})`;
 }
 
 function describePoint(result: StudyResult, point: SensitivityPoint): PointFinding {
@@ -208,7 +215,7 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
       met: () => `The worst run has ${formatObservation(column, observations[worst]!)}.`,
       missed: () =>
         isBinary(column)
-          ? `In one run, ${evidence!}.`
+          ? `With seed ${worst + 1}, ${evidence!}.`
           : `It is ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
       borderline: () =>
         `It is ${measured}, within the noise of the limit. More seeds or longer runs may decide it.`,
@@ -273,7 +280,7 @@ function notesOf(result: StudyResult): string[] {
           if (tooFew !== undefined)
             return {
               cell,
-              text: `${metric!} needs ${pluralize(tooFew.required, "request")} per run to be compared; with fewer, it tends to be too low.`,
+              text: `${metric!} needs ${pluralize(tooFew.required, "successful request")} per run to be compared; with fewer, it tends to be too low.`,
             };
           return reason === undefined || status !== undefined ? [] : { cell, text: `${metric!}: ${reason}.` };
         }),

@@ -19,7 +19,7 @@ import {
   runOf,
   withInterval,
 } from "./cell-text.ts";
-import { findingsOf, type Finding, type PointFinding, type StudyFindings } from "./findings.ts";
+import { findingsOf, flawOf, type Finding, type PointFinding, type StudyFindings } from "./findings.ts";
 import { defaultAxes, drawFront } from "./front-chart.ts";
 
 export async function writeTradeoffs(context: ReportContext): Promise<string[]> {
@@ -189,7 +189,8 @@ function argumentsOf(
     const isBest = orders[candidate] === "same" && orders.includes("worse") && !orders.includes("unknown");
     const isTied = orders.filter((order) => order !== "worse").length > 1;
     const label = escape(columnLabel(result, column, column.metric ?? column.label));
-    const versus = escape(formatVersusBest(column, outcome));
+    const best = candidates.find(({ name }) => name === outcome.versusBest?.name);
+    const versus = escape(formatVersusBest(column, outcome) + (best === undefined ? "" : flawOf(best)));
     if (outcome.status !== undefined && outcome.status !== "met") return [];
     if (isBest && !(isTied && column.isRequired))
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;

@@ -56,6 +56,32 @@ export const costMetrics: readonly Metric[] = [
   },
 ];
 
+/** The relative difference between the cost of the final replicas and the mean, above which a cost is not steady. */
+const MAX_COST_DRIFT = 0.05;
+
+/** Describes a change in the number of replicas because of which a month would cost more or less than the run suggests. */
+export function findCostDrift(view: RunView): string | undefined {
+  const priceOf = ({ perHour, storagePerMonth }: NodePrices): number =>
+    perHour * HOURS_PER_MONTH + storagePerMonth;
+  const [mean, last] = [view.fromUs, view.untilUs - 1].map((fromUs) =>
+    provisionedCost({ ...view, fromUs }, priceOf),
+  );
+  if (Math.abs(last! - mean!) <= MAX_COST_DRIFT * mean!) return undefined;
+  return `the replicas at the end cost ${last!.toFixed(2)} per month, but the mean is ${mean!.toFixed(2)}`;
+}
+
+/** Returns whether the load cannot change a monthly cost, because nothing scales and nothing is billed by use. */
+export function isFixedCost(view: RunView): boolean {
+  const used = usageCost(
+    view,
+    (usage, prices) =>
+      usage.requests * prices.perRequest +
+      usage.zone * prices.perCrossZoneByte +
+      usage.region * prices.perCrossRegionByte,
+  );
+  return used === 0 && view.cluster.nodes.every(({ spec }) => spec.slot === undefined);
+}
+
 function monthly(name: string, description: string, perMonth: (view: RunView) => number): Metric {
   const compute = (view: RunView): number | null => (spanOf(view) > 0 ? perMonth(view) : null);
   return { ...COMMON, name, description, scope: "replicas", compute };

@@ -17,8 +17,15 @@ import {
   whyMissing,
   whyUnknown,
 } from "./compute-metric.ts";
+import { findCostDrift, isFixedCost } from "./cost-metrics.ts";
 import { drain, followUp } from "./recovery/follow-up.ts";
-import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery/recovery-evidence.ts";
+import {
+  discardsOf,
+  fillingCache,
+  pendingChange,
+  spentReserve,
+  type Discards,
+} from "./recovery/recovery-evidence.ts";
 import { latencyBreakdownMetrics } from "./operation-metrics.ts";
 import { NO_HISTORY } from "../evaluate/checks.ts";
 import { requiresHistory, type MetricRequest } from "./metric-request.ts";
@@ -291,6 +298,11 @@ export function findTransient(
   run: RunView,
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
+  if (findMetric(request.name)!.needsPrices) {
+    const scaling = findScaling(request, run);
+    if (scaling !== undefined) return scaling;
+    if (findMetric(request.name)!.scope !== undefined && isFixedCost(viewOf(request, run))) return undefined;
+  }
   const { measured, unmeasured } = findBacklog(request, run);
   // `spentReserve` below looks for resources that are running out, such as slots held by unanswered calls. Select the
   // systems that it examines. Leave out queues and streams if a backlog is growing harmlessly (`unmeasured`), because
@@ -305,6 +317,15 @@ export function findTransient(
     // A cache that is still filling can improve the clients' metrics, such as latency, by turning misses into hits. If
     // no read has missed so far, there is nothing to improve, so ignore the cache for those metrics.
     (isClientMetric(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
+  );
+}
+
+/** Describes the scaling that makes a run's cost a poor estimate of a month's. */
+function findScaling(request: MetricRequest, run: RunView): string | undefined {
+  if (!findMetric(request.name)!.needsPrices || !canChange(request)) return undefined;
+  const change = pendingChange(run.cluster, undefined, false);
+  return (
+    findCostDrift(viewOf(request, run)) ?? (change?.isBlocked === false ? change.description : undefined)
   );
 }
 
@@ -390,6 +411,12 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
   const isOpen = coverage === undefined || value === null;
   const unknown = objective.unknown ?? (isOpen ? whyUnknown(request, run) : undefined);
   if (unknown !== undefined) return { value: null, note: unknown };
+  const scaling = findScaling(request, run);
+  if (scaling !== undefined)
+    return {
+      value: null,
+      note: `${scaling}. Use a longer run, and select its typical part with from and to`,
+    };
   const transient = findTransient(request, objective, run);
   const growth = transient && findUnboundedGrowth(request, run);
   if (growth) return { value: Infinity, note: growth };

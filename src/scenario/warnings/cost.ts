@@ -58,7 +58,8 @@ function storageWarnings({ storageGBMonth }: Prices, { systems }: Topology): str
   return [...unpriced, ...unused];
 }
 
-function trafficWarnings(prices: Prices, topology: Topology): string[] {
+/** Returns the pairs of systems that exchange messages, each with the distinct pairs of their nodes' locations. */
+function linksOf(topology: Topology) {
   const { systems, scenario } = topology;
   const byNode = locationsOf(scenario.document);
   const distinct = new Map<Owner, Location[]>(
@@ -67,7 +68,7 @@ function trafficWarnings(prices: Prices, topology: Topology): string[] {
       return [owner, Array.from(new Map(all.map((one) => [`${one.region} ${one.zone}`, one])).values())];
     }),
   );
-  const links = [
+  return [
     ...topology.edges.filter(({ from }) => !isSystem(from) || !isController(from)),
     ...systems.filter(replicates).map((system) => ({ from: system, to: system })),
     ...systems.flatMap((to) => {
@@ -81,6 +82,26 @@ function trafficWarnings(prices: Prices, topology: Topology): string[] {
     to,
     pairs: distinct.get(from)!.flatMap((one) => distinct.get(to)!.map((other) => [one, other] as const)),
   }));
+}
+
+/** Describes traffic that has a price, but is left out of the cost because a node has no location. */
+export function findUnbilledTraffic(topology: Topology): string | undefined {
+  const { prices = {} } = topology.scenario.document;
+  if ((prices.crossZoneGB ?? prices.crossRegionGB) === undefined) return undefined;
+  const unplaced = linksOf(topology)
+    .filter(({ from, pairs }) => isSystem(from) && pairs.some((pair) => isUndetermined(...pair, prices)))
+    .map(({ from, to }) =>
+      from === to ? `within ${nameOf(to)}` : `between ${nameOf(from)} and ${nameOf(to)}`,
+    );
+  return unplaced.length === 0
+    ? undefined
+    : `\`prices\`: the traffic ${formatList(Array.from(new Set(unplaced)))} is not billed where a node has no zone or region. Place the nodes with \`zones\` or \`network.regions\`.`;
+}
+
+function trafficWarnings(prices: Prices, topology: Topology): string[] {
+  const { systems } = topology;
+  const links = linksOf(topology);
+  const unbilled = findUnbilledTraffic(topology);
   const boundaries = new Set(links.flatMap(({ pairs }) => pairs.map((pair) => boundaryBetween(...pair))));
   const unused = [
     prices.crossZoneGB !== undefined &&
@@ -91,18 +112,12 @@ function trafficWarnings(prices: Prices, topology: Topology): string[] {
       !boundaries.has("region") &&
       noEffect(["prices", "crossRegionGB"], "no nodes in different regions exchange messages"),
   ];
-  const unplaced = links
-    .filter(({ from, pairs }) => isSystem(from) && pairs.some((pair) => isUndetermined(...pair, prices)))
-    .map(({ from, to }) =>
-      from === to ? `within ${nameOf(to)}` : `between ${nameOf(from)} and ${nameOf(to)}`,
-    );
   const unsized = links
     .filter(({ pairs }) => pairs.some((pair) => boundaryBetween(...pair) !== undefined))
     .flatMap(({ to }) => (hasSize(to, topology) ? [] : to));
   return [
-    ...unused,
-    unplaced.length > 0 &&
-      `\`prices\`: the traffic ${formatList(Array.from(new Set(unplaced)))} is not billed where a node has no zone or region. Place the nodes with \`zones\` or \`network.regions\`.`,
+    ...(unbilled === undefined ? unused : []),
+    ...(unbilled === undefined ? [] : [unbilled]),
     unsized.length > 0 &&
       `\`prices\`: the cost of traffic assumes messages of about 100 bytes for ${namesOf(unsized, systems)}. State \`requestSize\` and \`responseSize\` for a service, and \`valueSize\` for a store.`,
   ].filter((warning) => warning !== false);

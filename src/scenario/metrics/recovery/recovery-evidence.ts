@@ -1485,7 +1485,7 @@ export function pendingReaction(
 }
 
 /** Describes a change that a running controller has not finished, such as a rollout. */
-function pendingChange(
+export function pendingChange(
   { nodes }: Cluster,
   names: ReadonlySet<string> | undefined,
   isStalled: boolean,
