@@ -45,7 +45,7 @@ export function withRateLimit(body: Demand, limit: RateLimit | undefined, contex
   if (limit !== undefined) context.rejectsAbove(0);
   context.omit({
     rateLimit: limit?.per === "tenant",
-    "rateLimit (it rejects short bursts even below its rate)":
+    "rateLimit's rejection of short bursts below its rate":
       limit?.per === "all" &&
       (limit.blockDurationUs > 0 ||
         (limit.algorithm === "token-bucket" ? limit.burst : limit.calls) < MIN_SMOOTH_BURST),

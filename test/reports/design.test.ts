@@ -63,6 +63,23 @@ run: { until: 3s }`),
       expect(text).toMatch(new RegExp(`^## ${label}\\n\\n(?!## )`, "m"));
   });
 
+  it("names the design that each part describes, and the faults of a study", async () => {
+    const study = `study:
+  candidates: { today: {}, larger: { services.api.concurrency: 8 } }
+  scenarios: { calm: {}, hiccup: { faults: [{ at: 1s, pause: api, for: 1ms }] } }
+  require: metric(availability) > 99%
+  decision: larger
+  seeds: 2`;
+    const slow = SERVICE.replace("(1ms)", "(400ms)").replace("10/s", "2/s").replace("50ms", "5s");
+    const text = textOf(await reportOf("design", sourceOf(`title: Studied${slow}${study}`)));
+    for (const subject of ["this document", "This plan", "This report"])
+      expect(text).toContain(`${subject} describes the scenario as written, which is the design "today"`);
+    expect(text).toContain('The chosen design, "larger", can behave differently.');
+    expect(text).toContain('The study tries faults in "hiccup".');
+    expect(text).not.toContain("No fault is injected");
+    expect(text.match(/^#+ (Trade-off study|Results)$/gm)).toEqual(["## Trade-off study", "### Results"]);
+  });
+
   it("rejects an invalid option instead of leaving its section out", async () => {
     await expect(reportOf("design", sourceOf(`title: Plain${SERVICE}`), { growth: "fast" })).rejects.toThrow(
       InvalidInputError,

@@ -14,7 +14,7 @@ async function textOf(format: string, yaml: string, growth?: string): Promise<st
 }
 
 function expectToContain(text: string, pattern: RegExp, value: number): void {
-  const [, low, high] = pattern.exec(text)!.map(Number);
+  const [, low, high] = pattern.exec(text)!.map((one) => Number(one.replaceAll(",", "")));
   expect(low).toBeLessThanOrEqual(value);
   expect(high).toBeGreaterThanOrEqual(value);
 }
@@ -41,6 +41,28 @@ run: { until: 4s }`,
     // P(latency > t) = exp(-(μ - λ) t) is 10% at λ = 100 - ln 10 / 0.05 = 53.9, after ln(53.9 / 25) / ln 1.1 months.
     expectToContain(text, /is missed in (\S+) to (\S+) months/, 8.07);
     expect(text).toContain("The simulation confirms");
+  });
+
+  it("blames a missed SLO on the load if requests only wait, but not if they are slow at any load", async () => {
+    const thumbnails = (api: string, rate: string): string =>
+      small(
+        `api: { concurrency: 1, ${api} }`,
+        `users: { calls: api, rate: ${rate}, policy: { timeout: 10s }, slo: { target: 98%, latency: 200ms } }`,
+      );
+    const text = await textOf("capacity", thumbnails("serviceTime: 100ms", "8/s"));
+    expect(text).not.toContain("may not help");
+    // In an M/D/1 queue, P(wait > D) = 1 - (1 - ρ) exp(ρ), which is 2% at ρ = 0.188.
+    const [, low = "0", high] = /is missed already, at (?:(\S+) to )?(\S+) (?:or less )?req/.exec(text)!;
+    expect(Number(low)).toBeLessThanOrEqual(1.88);
+    expect(Number(high)).toBeGreaterThanOrEqual(1.88);
+    const failing = await textOf("capacity", thumbnails("serviceTime: 250ms", "2/s"));
+    expect(failing).toContain("more capacity may not help");
+  });
+
+  it("says which effect of a rate limit the estimates omit", async () => {
+    const text = await textOf("capacity", small(API.replace("{", "{ rateLimit: 6/s,"), users("3/s")));
+    expect(text).toContain("| api (rateLimit) | 50% | 6 req/s |");
+    expect(text).toContain("omit services.api.rateLimit's rejection of short bursts");
   });
 
   it("grows every client group from its peak, and leaves out the faults", async () => {
@@ -145,6 +167,61 @@ run: { until: ${until} }`;
   });
 });
 
+describe("normal operation in an SLO report", () => {
+  const scenario = (api: string, clients: string, rest: string): string =>
+    `services: { api: { ${api} } }\nclients: { ${clients} }\n${rest}`;
+  const group = (name: string, settings: string): string =>
+    `${name}: { calls: api, policy: { timeout: 1s }, ${settings} }`;
+
+  it("includes a steady group that starts late, but not a burst", async () => {
+    const late = (times: string): Promise<string> =>
+      textOf(
+        "slo",
+        scenario(
+          "serviceTime: 1ms, errorRate: 20%",
+          `${group("users", "rate: 5/s, slo: 50%")}, ${group("batch", `rate: 20/s, slo: 99%, ${times}`)}`,
+          "run: { until: 10s }",
+        ),
+      );
+    const text = await late("from: 5s");
+    expect(text).not.toMatch(/simulated incident|With the faults/);
+    expectToContain(text, /Normal operation uses \S+ \[(\S+)%, (\S+)%\]/, (100 * 0.2) / 0.01);
+    expect(await late("from: 5s, until: 7s")).toContain("unknown, because the group has no normal traffic");
+  });
+
+  it("does not mistake steady errors for an incident that continues", async () => {
+    const clients = `${group("users", "rate: 5/s, slo: 99%")}, ${group("batch", "rate: 3/s, slo: 99.9%")}`;
+    const crash = (duration: string): Promise<string> =>
+      textOf(
+        "slo",
+        scenario(
+          "concurrency: 50, serviceTime: 20ms, errorRate: 2%",
+          clients,
+          `faults: [{ at: 20s, crash: api1, for: ${duration} }]\nrun: { until: 60s }`,
+        ),
+      );
+    expect(await crash("10s")).not.toMatch(/at least|is not over/);
+    expect(await crash("50s")).toContain("is not over when the run ends");
+  });
+
+  it("includes random failures, unless the runs are too short for them", async () => {
+    const failing = (mtbf: string): Promise<string> =>
+      textOf(
+        "slo",
+        scenario(
+          `serviceTime: 10ms, failures: { mtbf: ${mtbf}, mttr: 10s..10s }`,
+          group("users", "rate: 1/s, slo: 99%"),
+          "run: { until: 5min }",
+        ),
+      );
+    const text = await failing("90s");
+    expect(text).not.toContain("simulated incident");
+    // The service is down for 10 s of every 100 s, which is ten times what the SLO allows.
+    expectToContain(text, /Normal operation uses \S+ \[(\S+)%, (\S+)%\]/, 1000);
+    expect(await failing("100h")).toContain("do not decide whether");
+  });
+});
+
 describe("runbook", () => {
   const shop = (faults: string): string => `services:
   web: { concurrency: 50, serviceTime: 1ms, calls: [db], policy: { timeout: 500ms } }
@@ -169,6 +246,17 @@ run: { until: 16s }`;
     expect(crash).toMatch(/---.*\n\| Start the crashed nodes.* \| 5 of 5 \| 4(\.[01]\d*)? s/);
     expect(errors).toMatch(/---.*\n\| Revert the change at web.* \| 5 of 5 \| 3(\.[01]\d*)? s/);
     expect(crash!.split("### Design changes")[1]).not.toContain("Start the crashed nodes");
+  });
+
+  it("treats a change that restores the original settings as a repair", async () => {
+    const text = await textOf(
+      "runbook",
+      shop(
+        "{ at: 4s, reconfigure: db, to: { errorRate: 100%, serviceTime: 2ms } }, { at: 7s, reconfigure: db, to: { errorRate: 0%, serviceTime: 0.001s } }",
+      ),
+    );
+    expect(text).toContain("Of 1 simulated failure, **1 causes significant harm**");
+    expect(text).toMatch(/back to normal 3(\.\d+)? s after/);
   });
 
   it("reports faults that do harm only together", async () => {

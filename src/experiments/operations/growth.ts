@@ -2,7 +2,7 @@
  * Finds the loads at which a scenario without faults saturates and misses its SLO. A load is a factor by which all
  * client groups grow. The factor 1 is each group's highest configured load, held constant.
  */
-import { formatDuration, groupBy, ok, pow, sum, type RateCurve } from "../../base/index.ts";
+import { formatDuration, groupBy, ok, pow, sum } from "../../base/index.ts";
 import {
   clientGroupsOf,
   createRun,
@@ -31,7 +31,7 @@ import { runToEnd } from "../mitigations/jobs.ts";
 import { proportionInterval } from "../statistics/confidence-intervals.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { isShedding, sustainedLoad } from "../threshold/capacity-search.ts";
-import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
+import { measuring, parseLoaded, refusal, type Load, type Parsed } from "./measured-run.ts";
 
 export type GrowthJob =
   | { readonly kind: "plan"; readonly seed: string }
@@ -83,6 +83,8 @@ export interface LoadLimits {
   readonly bottleneck: string | undefined;
   /** Searched only up to the saturation. */
   readonly slo: LoadBounds;
+  /** Whether no run meets the SLO, and one far below the saturation clearly misses it. */
+  readonly isSloAlwaysMissed: boolean;
   /** The groups that miss their SLO at `slo.high`, or else all groups. */
   readonly groups: readonly Pick<GroupSlo, "name" | "target" | "latencyUs" | "isConfigured">[];
   /** The limit of a run that ended the search. */
@@ -96,6 +98,10 @@ const RESOLUTION = 1.03;
 /** A run is lengthened, by at most `MAX_STRETCH`, to have `MIN_REQUESTS`. It is shortened to have at most `MAX_REQUESTS`. */
 const [MIN_REQUESTS, MAX_REQUESTS] = [10_000, 100_000];
 const MAX_STRETCH = 20;
+/** If no run meets the SLO, the lightest load is divided by each of these, in a run that can be as much longer. */
+const DESCENT = [2, 4, 8];
+/** Below this fraction of the load at saturation, requests rarely wait. */
+const IDLE_SHARE = 1 / 16;
 /** The factor of a second measurement of utilization. */
 const LIGHT_LOAD = 0.1;
 /** After a run that ends with a large backlog, the load is lowered by this factor. */
@@ -122,15 +128,6 @@ export function runGrowthJob(source: SweepSource, job: GrowthJob): Parsed<Growth
       "a capacity plan requires a load; no client group has a rate above 0 during the run",
     );
   return planGrowth(source, scenario, job.seed, []);
-}
-
-/** The settings of a client group that determine its load. Rates are per microsecond. */
-interface Load {
-  readonly rate?: number | RateCurve;
-  readonly thinkTime?: unknown;
-  readonly from?: number;
-  readonly until?: number;
-  readonly maxOperations?: number;
 }
 
 /** Returns the client groups that send a sustained load. Closed-loop groups have no `perSecond`. */
@@ -162,13 +159,13 @@ function loadSettings(scenario: Scenario, factor: number, untilUs: number): Swee
   return untilUs > scenario.untilUs ? [...loads, ["run.until", formatDuration(untilUs)]] : loads;
 }
 
-function durationUs({ untilUs }: Scenario, perSecond: number): number {
+function durationUs({ untilUs }: Scenario, perSecond: number, stretch = 1): number {
   const usFor = (requests: number): number => Math.ceil(requests / perSecond / 2) * 2e6;
   const longest = Math.max(MIN_RUN_US, usFor(MAX_REQUESTS));
   const wholeUs = Math.ceil(untilUs / 2e6) * 2e6;
   return Math.max(
     MIN_RUN_US,
-    Math.min(longest, Math.max(wholeUs, Math.min(usFor(MIN_REQUESTS), MAX_STRETCH * wholeUs))),
+    Math.min(longest, Math.max(wholeUs, Math.min(usFor(MIN_REQUESTS), stretch * MAX_STRETCH * wholeUs))),
   );
 }
 
@@ -366,7 +363,16 @@ class LoadSearch {
     );
     const met = Array.from(this.#probes.values())
       .filter((probe) => probe.factor <= slo.low && missedSlos(probe, "value").length === 0)
+      .filter(({ slos }) => slos.some(({ completed: [half, end] }) => end!.good > half!.good))
       .map(({ factor }) => factor);
+    // A run can fall short of the SLO without missing it significantly, which ends the bisection.
+    const lightest = Math.min(...this.#probes.keys());
+    for (const divisor of DESCENT) {
+      if (met.length > 0 || slo.low === 0 || slo.high === Infinity) break;
+      const probe = this.#probe(lightest / divisor, divisor);
+      if (probe === undefined || !hasEnoughRequests(probe)) break;
+      if (missedSlos(probe, "value").length === 0) met.push(probe.factor);
+    }
     const missed = this.#probes.get(slo.high);
     // Close to the limit, a run often does not show whether it is stable.
     for (
@@ -388,6 +394,7 @@ class LoadSearch {
       },
       bottleneck: beyond?.run.result({ diagnoses: true, acceptsOutage: true }).diagnosis?.bottleneck?.system,
       slo: { ...slo, low: Math.max(0, ...met) },
+      isSloAlwaysMissed: met.length === 0 && slo.high <= IDLE_SHARE * saturation.low,
       groups: (missed === undefined ? light.slos : missedSlos(missed)).map(
         ({ name, target, latencyUs, isConfigured }) => ({ name, target, latencyUs, isConfigured }),
       ),
@@ -427,10 +434,10 @@ class LoadSearch {
   }
 
   /** Returns undefined if the run is invalid or incomplete. */
-  #probe(wanted: number): Probe | undefined {
+  #probe(wanted: number, stretch = 1): Probe | undefined {
     const factor = this.#snap(wanted);
     if (this.#probes.has(factor)) return this.#probes.get(factor);
-    const { run, set } = this.#run(factor) ?? {};
+    const { run, set } = this.#run(factor, stretch) ?? {};
     this.#exceededLimit ??= run?.exceededLimit;
     if (run === undefined || run.exceededLimit !== undefined) return undefined;
     const atUs = run.cluster.spec.untilUs;
@@ -446,8 +453,8 @@ class LoadSearch {
     return probe;
   }
 
-  #run(factor: number): { readonly run: Run; readonly set: SweepSet } | undefined {
-    const untilUs = durationUs(this.#scenario, factor * this.#plan.rate);
+  #run(factor: number, stretch = 1): { readonly run: Run; readonly set: SweepSet } | undefined {
+    const untilUs = durationUs(this.#scenario, factor * this.#plan.rate, stretch);
     const set: SweepSet = [
       ...this.#plan.common,
       ...loadSettings(this.#scenario, factor, untilUs),
@@ -507,6 +514,11 @@ function skippedFraction({ metrics, coverage }: RunResult): number {
 /** Returns the texts of a run's metrics that have one name, in the order in which they were requested. */
 function namesOf({ metrics }: RunResult, name: string): string[] {
   return Object.keys(metrics).filter((text) => text.startsWith(name));
+}
+
+/** Returns whether the second half of a run has so many requests that each group's SLO allows a bad one. */
+function hasEnoughRequests({ slos }: Probe): boolean {
+  return slos.every(({ target, completed: [half, end] }) => (end!.good - half!.good) * (1 - target) >= 1);
 }
 
 /**

@@ -1,10 +1,19 @@
 /** What the analyses of capacity, SLOs and failures have in common. */
-import { err, type InputError, type Result } from "../../base/index.ts";
+import { err, type InputError, type RateCurve, type Result } from "../../base/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 
 export type Parsed<T> = Result<T, readonly InputError[]>;
+
+/** The settings of a client group that determine its load. Rates are per microsecond. */
+export interface Load {
+  readonly rate?: number | RateCurve;
+  readonly thinkTime?: unknown;
+  readonly from?: number;
+  readonly until?: number;
+  readonly maxOperations?: number;
+}
 
 /** Returns the settings that replace what a scenario measures. Without checks, a run need not record its history. */
 export function measuring(metrics: readonly string[]): SweepSet {

@@ -18,7 +18,7 @@ import {
   type Recovery,
   type Scenario,
 } from "../../scenario/index.ts";
-import { faultCandidates, removalOf, triggersOf } from "../counterfactuals/candidates.ts";
+import { faultCandidates, removalOf, triggersOf, type Candidate } from "../counterfactuals/candidates.ts";
 import { harmOf, harmsOf } from "../counterfactuals/evidence.ts";
 import { planMitigations, runToEnd, type MitigationPlan } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
@@ -105,11 +105,18 @@ export function runRunbookJob(source: SweepSource, job: RunbookJob): Parsed<Runb
 }
 
 function listFailures(source: SweepSource, scenario: Scenario, seed: string): Parsed<IsolatedFailure[]> {
-  const triggers = triggersOf(scenario, seed);
-  const normal = removalOf(triggers);
+  const all = triggersOf(scenario, seed);
+  const changes = new Map(all.map((one) => [one, reconfigurationOf(source, scenario, one)]));
+  const reverts = all.filter((one) => changes.get(one)?.isRevert === true);
+  const undoes = (revert: Candidate, one: Candidate): boolean =>
+    reverts.includes(revert) &&
+    revert.atUs! > one.atUs! &&
+    changes.get(revert)!.paths.some((path) => changes.get(one)?.paths.includes(path));
+  const triggers = all.filter((one) => !reverts.includes(one));
+  const normal = removalOf(all);
   const failures: IsolatedFailure[] = triggers.map((one) => ({
     name: one.name,
-    failing: removalOf(triggers.filter((other) => other !== one)),
+    failing: removalOf(all.filter((other) => other !== one && !undoes(other, one))),
     normal,
   }));
   if (triggers.length > 1)
@@ -123,6 +130,33 @@ function listFailures(source: SweepSource, scenario: Scenario, seed: string): Pa
         source,
         "a runbook requires a failure; add one to `faults`, such as { at: 10s, crash: NODE, for: 5s }",
       );
+}
+
+/** Returns the settings that a `reconfigure` changes, and whether it gives them their initial values. */
+function reconfigurationOf(
+  source: SweepSource,
+  scenario: Scenario,
+  { entries }: Candidate,
+): { readonly paths: readonly string[]; readonly isRevert: boolean } | undefined {
+  if (entries?.length !== 1) return undefined;
+  const { reconfigure, to } = stepOf(scenario, entries[0]!);
+  const owner = ownersOf(scenario).find(({ name }) => name === reconfigure);
+  if (owner === undefined) return undefined;
+  const set: SweepSet = Object.entries(to as object).map(([key, value]) => [
+    formatPath([...owner.path, key]),
+    formatFlowYaml(value),
+  ]);
+  // Parsing fills in the defaults and converts the units.
+  const changed = parseVariant(source, set);
+  const [before, after] = [scenario, changed.ok ? changed.value : undefined].map((one) =>
+    JSON.stringify(valueAtPath(one?.document, owner.path), (key, value: unknown) =>
+      key === "errorRate" && value === 0 ? undefined : value,
+    ),
+  );
+  return {
+    paths: set.map(([path]) => path),
+    isRevert: changed.ok && before !== undefined && before === after,
+  };
 }
 
 /** Returns the quality scenarios of a study that add faults, for the chosen design or else the first one. */

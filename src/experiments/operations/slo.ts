@@ -4,18 +4,22 @@ import {
   BURN_ALERTS,
   clientGroupsOf,
   firstAlertUs,
+  formatPath,
   measureSlos,
+  planFailures,
+  systemsOf,
   type GroupSlo,
+  type Scenario,
 } from "../../scenario/index.ts";
 import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
-import { measuring, parseLoaded, type Parsed } from "./measured-run.ts";
+import { measuring, parseLoaded, type Load, type Parsed } from "./measured-run.ts";
 
 export interface SloJob {
   readonly seed: string;
-  /** Whether to remove the faults and the changes in traffic. */
+  /** Whether to remove the faults and the changes in traffic, except those that are part of normal operation. */
   readonly isNormal: boolean;
 }
 
@@ -25,6 +29,10 @@ export interface SloRun {
   readonly set: SweepSet;
   readonly hasFaults: boolean;
   readonly hasClosedLoop: boolean;
+  /** The number of random failures of each system in which they continue throughout the run. */
+  readonly failureCounts: readonly number[];
+  /** The time from which all steady groups send. Without faults, attainment counts only what completes later. */
+  readonly steadyFromUs: number;
   /** The times of `GroupSlo.completed`, from 0 to the end of the run in equal steps. */
   readonly timesUs: readonly number[];
   readonly groups: readonly GroupSlo[];
@@ -44,7 +52,20 @@ const STEPS = 100;
 export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Parsed<SloRun> {
   const original = parseLoaded(source, "an SLO report");
   if (!original.ok) return original;
-  const removal = [...removalOf(triggersOf(original.value, seed)), ...withoutTimedRules(original.value)];
+  const steady = steadyGroupsOf(original.value);
+  const failing = systemsOf(original.value.document).filter(
+    ({ settings: { failures } }) =>
+      failures !== undefined && (failures.until ?? Infinity) >= original.value.untilUs,
+  );
+  const kept = new Set(
+    [...steady.map(({ path }) => path), ...failing.map(({ path }) => [...path, "failures", "until"])].map(
+      (path) => formatPath(path),
+    ),
+  );
+  const incidents = triggersOf(original.value, seed).filter(
+    (one) => !one.set.some(([path]) => kept.has(path)),
+  );
+  const removal = [...removalOf(incidents), ...withoutTimedRules(original.value)];
   const set = isNormal ? removal : [];
   const metrics = BURN_ALERTS.map(({ name }) => `time-to-detect ${name}`);
   const parsed = parseVariant(source, [...set, ...measuring(metrics)]);
@@ -53,18 +74,35 @@ export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Pars
   const run = runToEnd(parsed.value, seed);
   const result = run.result({ acceptsOutage: true });
   const timesUs = Array.from({ length: STEPS + 1 }, (_, step) => Math.round((untilUs * step) / STEPS));
+  const steadyFromUs = steady.reduce((us, { fromUs }) => Math.max(us, fromUs), 0);
+  const firstStep = isNormal || removal.length === 0 ? timesUs.findLastIndex((us) => us <= steadyFromUs) : 0;
   return ok({
     seed,
     set,
     hasFaults: removal.length > 0,
     hasClosedLoop: clientGroupsOf(document).some(({ workload }) => "thinkTime" in workload),
     timesUs,
-    groups: measureSlos(run.cluster, timesUs),
+    failureCounts: failing.map((system) => planFailures([system], untilUs, seed).length),
+    steadyFromUs,
+    groups: measureSlos(run.cluster, timesUs).map((group) => {
+      const before = group.completed[firstStep]!;
+      const [good, bad] = [group.good - before.good, group.bad - before.bad];
+      return firstStep > 0 && good + bad > 0 ? { ...group, good, bad } : group;
+    }),
     alerts: BURN_ALERTS.map(({ name }, index) => {
       const ms = result.metrics[metrics[index]!] ?? undefined;
       return { hasFired: firstAlertUs(run.cluster, name, 0) < Infinity, delayUs: ms && 1_000 * ms };
     }),
     hasRecovered: (result.recovery?.kind ?? "recovered") === "recovered",
     exceededLimit: result.exceededLimit,
+  });
+}
+
+/** Returns the client groups that, once they have started, send until the end of the run. */
+function steadyGroupsOf({ document, untilUs }: Scenario) {
+  return clientGroupsOf(document).flatMap(({ path, workload }) => {
+    const { rate, thinkTime, from = 0, until = untilUs, maxOperations } = workload as Load;
+    const isSteady = (rate ?? thinkTime) !== undefined && maxOperations === undefined;
+    return isSteady && from < untilUs && until >= untilUs ? { path, fromUs: from } : [];
   });
 }

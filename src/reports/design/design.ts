@@ -1,6 +1,6 @@
 /** Writes a design document: what the system consists of, what held in its runs, and the sections of other formats. */
-import { formatTime, groupBy, InvalidInputError, pluralize } from "../../base/index.ts";
-import { variantJobs } from "../../experiments/index.ts";
+import { formatList, formatTime, groupBy, InvalidInputError, pluralize } from "../../base/index.ts";
+import { variantJobs, type StudyPlan } from "../../experiments/index.ts";
 import { labelOfCheck, reportedChecks, type RunResult } from "../../scenario/index.ts";
 import type { RunDiagrams } from "../../session/index.ts";
 import type { ReportContext, ReportFormat } from "../context.ts";
@@ -8,6 +8,7 @@ import { containerBlocks, sequenceBlocks } from "../diagrams/blocks.ts";
 import { blank, code, escape, list, prose, table, type ReportDocument, type RunRef } from "../document.ts";
 import type { ObservedRun } from "../observe-run.ts";
 import { runAll, seedsFrom } from "../run-all.ts";
+import { describedDesign, studyPlanOf } from "../study/described-design.ts";
 
 /** The number of seeds with which the checks and claims are tested. */
 const RUNS = 5;
@@ -20,15 +21,17 @@ export async function writeDesign(context: ReportContext, parts: readonly Report
   const results = await runSeeds(context);
   if (results.some(({ exceededLimit }) => exceededLimit !== undefined)) doc.markIncomplete();
   const run = { set: [], seed };
+  const study = await studyPlanOf(context);
   return [
     blank("Authors, reviewers, date and status."),
+    ...describedDesign(study, "Except where it names a design, this document describes"),
     "## Context and goals",
     blank("Which problem does this design solve, and what is out of scope?"),
     "## Architecture",
     ...containerBlocks(doc, observed.diagrams!.architecture, run),
     ...requestsSection(doc, observed.diagrams!, run),
     ...guaranteesSection(doc, results),
-    ...failuresSection(doc, observed, results),
+    ...failuresSection(doc, observed, results, study),
     ...(await partsOf(context, parts)),
     "## Limits of the model",
     ...list(observed.modelLimits.map(prose)),
@@ -129,15 +132,26 @@ function failuresSection(
   doc: ReportDocument,
   observed: ObservedRun,
   results: readonly RunResult[],
+  study: StudyPlan | undefined,
 ): string[] {
   const { report } = observed;
+  const studied = (study?.scenarios ?? [])
+    .filter((one) => one.faults.length > 0)
+    .map(({ name }) => `"${name}"`);
   const faults = [...new Map(observed.faults.map((one) => [`${one.timeUs} ${one.text}`, one])).values()];
   const { seed } = results[0]!;
   const warnings = report.warnings ?? [];
   return [
     "## Failure modes tried",
+    ...(studied.length === 0
+      ? []
+      : [
+          `The study tries faults in ${escape(formatList(studied))}. For their results, see Trade-off study.`,
+        ]),
     faults.length === 0
-      ? `No fault is injected in the run with seed ${escape(seed)}. To test a failure, add it to \`faults\`.`
+      ? studied.length > 0
+        ? `The runs below are of the scenario as written, which has no fault with seed ${escape(seed)}.`
+        : `No fault is injected in the run with seed ${escape(seed)}. To test a failure, add it to \`faults\`.`
       : `These faults start or end in the run with seed ${escape(seed)}. The results below reflect all of them together.`,
     ...table(
       ["Time", "Event"],
@@ -174,9 +188,12 @@ function failuresSection(
 async function partsOf(context: ReportContext, parts: readonly ReportFormat[]): Promise<string[]> {
   const blocks: string[] = [];
   for (const { label, options = [], write } of parts) {
-    blocks.push(`## ${label}`);
+    const heading = `## ${label}`;
+    blocks.push(heading);
     try {
-      blocks.push(...(await write(context)).map((block) => block.replace(/^#+ /, "#$&")));
+      const own = await write(context);
+      // A format that is one section under its own label already has the right levels.
+      blocks.push(...(own[0] === heading ? own.slice(1) : own.map((block) => block.replace(/^#+ /, "#$&"))));
     } catch (error) {
       // Leaving the section out would ignore an option that the user has given for it.
       if (

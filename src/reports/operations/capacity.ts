@@ -20,6 +20,7 @@ import type { ReportContext } from "../context.ts";
 import { blank, escape, list, table, type ReportDocument, type RunRef } from "../document.ts";
 import { drawChart } from "../draw-chart.ts";
 import { runAll, seedsFrom } from "../run-all.ts";
+import { describedDesign, studyPlanOf } from "../study/described-design.ts";
 import { formatObjective } from "./slo.ts";
 
 /** Compound growth by the fraction `rate` in each `period`. */
@@ -40,10 +41,11 @@ const PERIODS = ["week", "month", "quarter", "year"];
 const SEEDS = 3;
 const MAX_ROWS = 15;
 const MAX_LINES = 5;
-/** A simulated limit confirms an estimate that is within this factor of its bounds. */
+/** A simulated limit is close to an estimate that is within this factor of its bounds. */
 const TOLERANCE = 1.05;
 
-export async function writeCapacity({ subject, host, doc, seed, options }: ReportContext): Promise<string[]> {
+export async function writeCapacity(context: ReportContext): Promise<string[]> {
+  const { subject, host, doc, seed, options } = context;
   const growth = options.growth === undefined ? ok(undefined) : parseGrowth(options.growth);
   if (!growth.ok)
     throw new InvalidInputError([
@@ -71,6 +73,7 @@ export async function writeCapacity({ subject, host, doc, seed, options }: Repor
   return [
     "## Summary",
     [describeSaturation(projection, saturation, bottleneck), describeSlo(projection, searches)].join(" "),
+    ...describedDesign(await studyPlanOf(context), "This plan describes"),
     ...compareWithEstimate(projection, saturation, bottleneck),
     ...(exceededLimit === undefined
       ? []
@@ -173,9 +176,11 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
     searches.map((one) => ({ ...one.slo, high: Math.min(one.slo.high, one.saturation.high) })),
   );
   const { run } = unionOf(missed.map((one) => one.slo));
-  return slo.low === 0
-    ? `**The SLO of ${names} is missed ${doc.link("even at the lowest load tried", run)}**, so more capacity may not help.`
-    : `**The SLO of ${names} is missed ${doc.link(formatLimit(projection, slo), run)}.**`;
+  const opening = groups.size > 1 ? `The SLOs of ${names} are missed` : `The SLO of ${names} is missed`;
+  if (searches.every(({ isSloAlwaysMissed }) => isSloAlwaysMissed))
+    return `**${opening} ${doc.link("even at a very light load", run)}**, so more capacity may not help.`;
+  const caveat = slo.low === 0 ? " The runs do not decide whether less load or more capacity is enough." : "";
+  return `**${opening} ${doc.link(formatLimit(projection, slo), run)}.**${caveat}`;
 }
 
 const nameOf = ({ system, resource }: ResourceLimit): string => `${system} (${resource})`;
@@ -199,6 +204,10 @@ function compareWithEstimate(
       `The simulation sustains more than the first estimated limit, ${estimate}, so the table is too pessimistic.`,
     ];
   if (high === Infinity) return [`The first estimated limit, ${estimate}, was not reached in simulation.`];
+  if (from > high || to < low)
+    return [
+      `The simulated limit is slightly ${from > high ? "below" : "above"} the first estimated limit: ${estimate}.`,
+    ];
   const isSame = (bottleneck ?? first.system) === first.system;
   return [`The simulation confirms the ${isSame ? "" : "load of the "}first estimated limit: ${estimate}.`];
 }

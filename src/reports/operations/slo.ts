@@ -25,21 +25,27 @@ import { BURN_ALERTS, MONTH_US, type GroupSlo } from "../../scenario/index.ts";
 import type { ReportContext } from "../context.ts";
 import { blank, escape, list, table, type ReportDocument, type RunRef } from "../document.ts";
 import { runAll, seedsFrom } from "../run-all.ts";
+import { describedDesign, studyPlanOf } from "../study/described-design.ts";
 
 /** One client group in the runs of all seeds. */
 interface Group {
   readonly slo: GroupSlo;
   readonly runs: readonly GroupSlo[];
-  /** The runs without faults. Empty if the group itself is a change in traffic. */
+  /** The runs without faults. Empty if the group itself is a temporary change in traffic. */
   readonly normal: readonly GroupSlo[];
   /** Whether some run ends while the incident still spends budget. */
   readonly isOngoing: boolean;
+  /** Whether the runs have too few random failures to show that the SLO is met. */
+  readonly isUndersampled: boolean;
 }
 
 const SEEDS = 10;
 const MAX_GROUPS = 10;
+/** The random failures of a system that all runs together must have, to represent a month. */
+const MIN_FAILURES = 10;
 
-export async function writeSlo({ subject, host, doc, seed }: ReportContext): Promise<string[]> {
+export async function writeSlo(context: ReportContext): Promise<string[]> {
+  const { subject, host, doc, seed } = context;
   const { source } = subject;
   const measure = (isNormal: boolean, label: string): Promise<SloRun[]> =>
     runAll(
@@ -49,7 +55,7 @@ export async function writeSlo({ subject, host, doc, seed }: ReportContext): Pro
       label,
     );
   const runs = await measure(false, "Measuring the SLOs");
-  const { hasFaults, hasClosedLoop, timesUs } = runs[0]!;
+  const { hasFaults, hasClosedLoop, timesUs, steadyFromUs, failureCounts } = runs[0]!;
   const normal = hasFaults ? await measure(true, "Measuring the SLOs without faults") : runs;
   const untilUs = timesUs.at(-1)!;
   const run: RunRef = { set: [], seed, atUs: untilUs };
@@ -99,18 +105,28 @@ export async function writeSlo({ subject, host, doc, seed }: ReportContext): Pro
   return [
     "## Summary",
     doc.cite(headline(groups[0]!, runs), run),
+    ...describedDesign(await studyPlanOf(context), "This report describes"),
     ...doc.figure(chart, "by the time at which they complete", run),
     "## Attainment",
     ...table(
-      ["Client group", "Objective", "Without faults", ...(hasFaults ? ["With the faults"] : [])],
+      [
+        "Client group",
+        "Objective",
+        failureCounts.length > 0 ? "With random failures" : "Without faults",
+        ...(hasFaults ? ["With the faults"] : []),
+      ],
       groups.map((group) => [
         escape(group.slo.name),
         formatObjective(group.slo),
-        doc.link(formatAttainment(group.normal), normalRun),
+        doc.link(formatAttainment(group.normal, group.isUndersampled), normalRun),
         ...(hasFaults ? [doc.link(formatAttainment(group.runs), run)] : []),
       ]),
     ),
     `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in brackets.` +
+      (steadyFromUs > 0
+        ? ` Normal operation counts from ${formatDays(steadyFromUs)}, when the last steady client group starts.`
+        : "") +
+      (failureCounts.length > 0 ? " Random `failures` are part of normal operation." : "") +
       (all.length > groups.length
         ? ` The tables omit ${pluralize(all.length - groups.length, "client group")}.`
         : ""),
@@ -125,7 +141,7 @@ export async function writeSlo({ subject, host, doc, seed }: ReportContext): Pro
       ],
       groups.map((group) => {
         const { name, target, priorRate } = group.slo;
-        const steady = group.normal.length === 0 ? "–" : formatSteadyUse(group.normal);
+        const steady = group.normal.length === 0 ? "–" : formatSteadyUse(group);
         return [
           escape(name),
           doc.link(
@@ -166,14 +182,22 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
   const used = (group: Group): number => mean(group.runs.map(({ budgetUsed }) => budgetUsed));
   const usual = byName(normal);
   const hasRecovered = runs.every((one) => one.hasRecovered);
+  const isUndersampled = normal[0]!.failureCounts.some(
+    (_, at) => sum(normal.map(({ failureCounts }) => failureCounts[at]!)) < MIN_FAILURES,
+  );
   return Array.from(byName(runs), ([name, own]): Group => {
     const controls = usual.get(name) ?? [];
     // A recovery verdict does not cover the SLO's latency threshold, or a group that the fault has spared.
-    const isStillBad = finalBurnRate(own) > Math.max(hasRecovered ? 1 : 0, 2 * finalBurnRate(controls));
+    const allowed = hasRecovered ? 1 - own[0]!.target : 0;
+    // Steady errors make the last requests of any run bad by chance, so the intervals must then be apart.
+    const isStillBad = controls.some(({ bad }) => bad > 0)
+      ? (finalBadFraction(own)?.low ?? 0) > Math.max(allowed, finalBadFraction(controls)?.high ?? 0)
+      : (finalBadFraction(own)?.value ?? 0) > allowed;
     return {
       slo: own[0]!,
       runs: own,
       normal: controls,
+      isUndersampled,
       isOngoing: isStillBad || own.some(({ undecided }) => undecided > 0),
     };
   }).sort(
@@ -182,8 +206,8 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
   );
 }
 
-/** Returns the burn rate over the last twentieth of some runs. */
-function finalBurnRate(runs: readonly GroupSlo[]): number {
+/** Returns the fraction of bad requests in the last twentieth of some runs, or undefined if none completes there. */
+function finalBadFraction(runs: readonly GroupSlo[]): ReturnType<typeof proportionInterval> {
   const [good, bad] = (["good", "bad"] as const).map((key) =>
     sum(
       runs.map(
@@ -192,7 +216,7 @@ function finalBurnRate(runs: readonly GroupSlo[]): number {
       ),
     ),
   );
-  return bad === 0 ? 0 : bad! / (good! + bad!) / (1 - runs[0]!.target);
+  return proportionInterval(bad!, good! + bad!, CONFIDENCE);
 }
 
 const badFractionOf = ({ good, bad }: GroupSlo): number => (bad === 0 ? 0 : bad / (good + bad));
@@ -216,7 +240,10 @@ function formatDays(us: number): string {
 }
 
 /** Returns the attainment of some runs and whether it reaches the target, which is unknown if the interval contains it. */
-function attainmentOf(runs: readonly GroupSlo[]): {
+function attainmentOf(
+  runs: readonly GroupSlo[],
+  isUndersampled = false,
+): {
   estimate: SampleMean;
   text: string;
   verdict: GroupSlo["verdict"];
@@ -241,7 +268,10 @@ function attainmentOf(runs: readonly GroupSlo[]): {
       ? "No request completed"
       : formatEstimate({ value, low, high }, (one) => formatAvailability(one, decimals));
   const isMet =
-    low >= target - 1e-9 && good > 0 && runs.every((one) => one.undecided === 0 || one.verdict === "met");
+    !isUndersampled &&
+    low >= target - 1e-9 &&
+    good > 0 &&
+    runs.every((one) => one.undecided === 0 || one.verdict === "met");
   return {
     estimate: { value, low, high },
     text:
@@ -252,15 +282,15 @@ function attainmentOf(runs: readonly GroupSlo[]): {
   };
 }
 
-function formatAttainment(runs: readonly GroupSlo[]): string {
+function formatAttainment(runs: readonly GroupSlo[], isUndersampled = false): string {
   if (runs.length === 0) return "No requests";
-  const { text, verdict } = attainmentOf(runs);
+  const { text, verdict } = attainmentOf(runs, isUndersampled);
   return `${text}: ${{ met: "above target", missed: "below target", undecided: "undecided" }[verdict]}`;
 }
 
-/** Returns the part of the budget that a whole month at the attainment of some runs would use. */
-function formatSteadyUse(runs: readonly GroupSlo[]): string {
-  if (runs.some(({ verdict }) => verdict === "undecided")) return "unknown";
+/** Returns the part of the budget that a whole month at the attainment of normal operation would use. */
+function formatSteadyUse({ normal: runs, isUndersampled }: Group): string {
+  if (isUndersampled || runs.some(({ verdict }) => verdict === "undecided")) return "unknown";
   const { value, low = value, high = value } = attainmentOf(runs).estimate;
   return formatEstimate({ value, low: high, high: low }, (good) =>
     percent((1 - good) / (1 - runs[0]!.target)),
@@ -273,8 +303,10 @@ function formatUse({ runs, isOngoing }: Group): string {
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
-function formatIncidents({ runs, normal, isOngoing }: Group): string {
-  const left = 1 - (normal.length === 0 ? 0 : mean(normal.map(burnRateOf)));
+function formatIncidents({ runs, normal, isOngoing, isUndersampled }: Group): string {
+  if (normal.length === 0) return "unknown, because the group has no normal traffic";
+  if (isUndersampled) return "unknown";
+  const left = 1 - mean(normal.map(burnRateOf));
   if (left <= 0) return "none";
   if (normal.some(({ verdict }) => verdict === "undecided")) return "unknown";
   if (isOngoing) return "unknown, because the incident outlasts the run";
@@ -286,16 +318,23 @@ function formatIncidents({ runs, normal, isOngoing }: Group): string {
 }
 
 function headline(group: Group, runs: readonly SloRun[]): string {
-  const { hasFaults, timesUs } = runs[0]!;
+  const { hasFaults, timesUs, failureCounts } = runs[0]!;
   const subject = `${group.slo.name} (SLO: ${formatObjective(group.slo)})`;
-  const usual = group.normal.length === 0 ? undefined : attainmentOf(group.normal);
+  const usual = group.normal.length === 0 ? undefined : attainmentOf(group.normal, group.isUndersampled);
+  const isRandom = failureCounts.length > 0;
+  const condition = isRandom ? "With the random failures" : "Without faults";
   const steady = {
-    met: `Without faults, ${subject} meets its objective.`,
-    missed: `Even without faults, ${subject} misses its objective: only ${usual?.text} of its requests are good.`,
-    undecided: `Without faults, ${pluralize(runs.length, "run")} of ${formatDays(timesUs.at(-1)!)} do not decide whether ${subject} meets its objective.`,
+    met: `${condition}, ${subject} meets its objective.`,
+    missed: `${isRandom ? condition : "Even without faults"}, ${subject} misses its objective: only ${usual?.text} of its requests are good.`,
+    undecided: `${condition}, ${pluralize(runs.length, "run")} of ${formatDays(timesUs.at(-1)!)} do not decide whether ${subject} meets its objective.`,
   };
+  const monthly = usual?.verdict === "missed" ? formatSteadyUse(group) : "unknown";
   const opening =
-    usual === undefined ? `${subject} sends requests only during the incident.` : steady[usual.verdict];
+    (usual === undefined ? `${subject} sends requests only during the incident.` : steady[usual.verdict]) +
+    (monthly === "unknown" ? "" : ` Normal operation uses ${monthly} of its error budget each month.`) +
+    (group.isUndersampled
+      ? " The runs have too few random failures to represent a month, so they need to be longer."
+      : "");
   if (!hasFaults) return opening;
   const ending = group.isOngoing ? ", and is not over when the run ends" : "";
   const fired = BURN_ALERTS.filter((_, at) => runs.some(({ alerts }) => alerts[at]!.hasFired)).map(
