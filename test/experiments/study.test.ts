@@ -95,7 +95,7 @@ describe("requirements", () => {
       `\n  seeds: 3\n  require: metric(latency p99) < 1min`,
       QUEUE.replace("100/s", "240/s"),
     );
-    expect(column(result)[0]).toMatchObject({ status: "unknown", isUnbounded: true });
+    expect(column(result)[0]).toMatchObject({ status: "unknown", isLowerBound: true });
   });
 
   it.each([
@@ -247,6 +247,27 @@ describe("comparisons", () => {
     )!;
     expect(effects.map(({ isBetter }) => isBetter)).toEqual([true, false]);
     expect(effects[1]!.elasticity!.value).toBeCloseTo(1, 6);
+  });
+
+  it("let a design dominate one that serves no request", async () => {
+    const result = await run(
+      `\n  seeds: 3\n  candidates: { good: {}, dead: { services.s.errorRate: 100% } }\n  maximize: availability\n  minimize: [latency p50, cost-per-million-requests]`,
+      `${QUEUE}\nprices: { replicaHour: 1 }`,
+    );
+    expect(result.candidates[1]!.dominatedBy).toEqual(["good"]);
+  });
+
+  it("do not call latencies equal because abandoned requests pile up at a paused replica", async () => {
+    const system = QUEUE.replace("5ms)", "5ms), replicas: 3, concurrency: 4").replace(
+      "policy: {}",
+      "policy: { timeout: 100ms, retry: { maxAttempts: 5 } }",
+    );
+    const result = await run(
+      `\n  seeds: 3\n  candidates: { fast: {}, slow: { services.s.replicas: 2, clients.users.policy.timeout: 900ms } }\n  minimize: latency p99`,
+      `${system}\nprices: { replicaHour: 1 }\nfaults: [{ at: 8s, pause: s1, for: 100s }]`,
+    );
+    expect(column(result).map(({ isUnbounded }) => isUnbounded)).toEqual([false, false]);
+    expect(result.candidates[0]!.dominatedBy).toEqual([]);
   });
 
   it("say that a candidate's settings had no effect", async () => {

@@ -101,6 +101,15 @@ export function analyzeStudy(
     ),
   );
   const checks = cells.map((row) => row.map(({ runs }) => checkVerdictsOf(runs)));
+  const effectOf = (at: number, before: Outcome, after: Outcome): CriterionEffect[] => {
+    const { order, difference } = compareOutcomes(columns[at]!, before, after, acrossColumns);
+    const isSmall =
+      difference !== undefined &&
+      Math.abs(difference.value) < MIN_EFFECT * magnitudeOf(columns[at]!, before.estimate!.value);
+    return (order === "better" || order === "worse") && !isSmall
+      ? [{ column: at, isBetter: order === "better", before, after }]
+      : [];
+  };
   const dominates = (one: number, other: number): boolean =>
     checks[other]!.every((verdicts, scenario) =>
       Array.from(verdicts).every(
@@ -109,7 +118,7 @@ export function analyzeStudy(
       ),
     ) &&
     columns.every((column, at) => isNoWorse(column, matrix[other]![at]!, matrix[one]![at]!, confidence)) &&
-    columns.some((_, at) => compare(at, other, one, acrossColumns).order === "better");
+    columns.some((_, at) => effectOf(at, matrix[other]![at]!, matrix[one]![at]!)[0]?.isBetter === true);
   const candidates = plan.candidates.map((candidate, index): CandidateResult => ({
     ...candidate,
     verdict: worstVerdict(matrix[index]!.map(({ status }) => VERDICTS[status ?? "met"])),
@@ -128,15 +137,6 @@ export function analyzeStudy(
       other !== index && dominates(other, index) ? name : [],
     ),
   }));
-  const effectOf = (at: number, before: Outcome, after: Outcome): CriterionEffect[] => {
-    const { order, difference } = compareOutcomes(columns[at]!, before, after, acrossColumns);
-    const isSmall =
-      difference !== undefined &&
-      Math.abs(difference.value) < MIN_EFFECT * magnitudeOf(columns[at]!, before.estimate!.value);
-    return (order === "better" || order === "worse") && !isSmall
-      ? [{ column: at, isBetter: order === "better", before, after }]
-      : [];
-  };
   const decisions = plan.candidates.slice(1).map((_, earlier): SensitivityPoint => {
     const candidate = earlier + 1;
     const { reference, settings } = nearestEarlier(plan.candidates, candidate);

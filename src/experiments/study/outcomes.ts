@@ -75,7 +75,9 @@ export function outcomeOf(
     isLowerBound: observations.some((one) => lowValueOf(one) !== Infinity && one.bounds?.[1] === Infinity),
     tooFew: tooFewOf(Math.round(requests / runs.length)),
     worst,
-    reason: observations.find(({ value, note }) => !Number.isFinite(value) && note !== undefined)?.note,
+    reason: observations.find(
+      ({ value, bounds, note }) => !Number.isFinite(bounds?.[1] ?? value) && note !== undefined,
+    )?.note,
     isClose: false,
   };
   if (!criterion.isRequired) return measured;

@@ -248,6 +248,14 @@ class Planner {
     const criteria = criteriaOf(scenario, maximized).map(({ criterion }) => criterion);
     for (const text of warningsOf(scenario, { recordsLeast: true }))
       this.#warnings.push({ text, cell: where });
+    const load = design.find(({ setting: [key] }) =>
+      /^(clients|workload)\b.*\.(rate|thinkTime)$/.test(formatPath(this.#resolve(key))),
+    );
+    if (load !== undefined)
+      this.#warnings.push({
+        text: `The candidate sets ${load.setting[0]}, so the designs may not get the same load.`,
+        cell: where,
+      });
     const unkeyed = findUnstatedKeys(scenario);
     if (unkeyed !== undefined) {
       const problem = `the effect of a cache or of shards depends on the number of keys, which is 1 by default. Set ${unkeyed}`;

@@ -74,7 +74,7 @@ export async function writeAdr(context: ReportContext): Promise<string[]> {
       : `Chosen option: "${escape(plan.decision!)}", because ${blank("Why is it preferred?")}`,
     escape(
       [
-        findings.headline,
+        ...(hasRequirements ? [findings.headline] : []),
         ...findings.front.filter((text) => chosen >= 0 && text.startsWith(`"${plan.decision!}" is`)),
       ].join(" "),
     ),
@@ -190,7 +190,10 @@ function argumentsOf(
     const isTied = orders.filter((order) => order !== "worse").length > 1;
     const label = escape(columnLabel(result, column, column.metric ?? column.label));
     const best = candidates.find(({ name }) => name === outcome.versusBest?.name);
-    const versus = escape(formatVersusBest(column, outcome) + (best === undefined ? "" : flawOf(best)));
+    const versus = escape(
+      formatVersusBest(column, outcome) +
+        (best !== undefined && outcome.versusBest?.order === "worse" ? flawOf(best) : ""),
+    );
     if (outcome.status !== undefined && outcome.status !== "met") return [];
     if (isBest && !(isTied && column.isRequired))
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;

@@ -26,7 +26,7 @@ import {
   spentReserve,
   type Discards,
 } from "./recovery/recovery-evidence.ts";
-import { latencyBreakdownMetrics } from "./operation-metrics.ts";
+import { latencyBreakdownMetrics, outcomesOfRun } from "./operation-metrics.ts";
 import { NO_HISTORY } from "../evaluate/checks.ts";
 import { requiresHistory, type MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
@@ -408,6 +408,15 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
   if (run.counted !== undefined && requiresHistory(request)) return { value: null, note: NO_HISTORY };
   const objective = objectiveValue(request, bounded, run);
   const { value, bestCase, coverage, text } = objective;
+  // Without this penalty, a design that serves nothing could not be compared with any other.
+  const isPerSuccess = LATENCY.test(request.name) || request.name === "cost-per-million-requests";
+  if (value === null && isPerSuccess) {
+    const served = coverage ?? computeCoverage(request, run);
+    const hasOnlyFailures = served
+      ? served.covered === 0 && served.requests > served.inFlight
+      : outcomesOfRun(run).failed > 0;
+    if (hasOnlyFailures) return { value: Infinity, note: "no request succeeded" };
+  }
   const isOpen = coverage === undefined || value === null;
   const unknown = objective.unknown ?? (isOpen ? whyUnknown(request, run) : undefined);
   if (unknown !== undefined) return { value: null, note: unknown };
@@ -419,7 +428,8 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
     };
   const transient = findTransient(request, objective, run);
   const growth = transient && findUnboundedGrowth(request, run);
-  if (growth) return { value: Infinity, note: growth };
+  // The backlog may be harmless, such as the abandoned requests at a paused replica, so it gives only a bound.
+  if (growth && value !== null) return { value, bounds: [value, Infinity], note: growth };
   const range = isOpen && value !== Infinity ? computeBounds(request, value, run) : undefined;
   const ends = range ? [range.low, range.high] : [value ?? 0, bestCase ?? value ?? 0];
   const note = text ?? objective.note ?? (value === null ? whyMissing(request, run) : undefined);
