@@ -31,17 +31,26 @@ export interface Limit {
   readonly residual: number;
   /** The wait of each visit, in the shape of the input. Undefined unless `isReached`. */
   readonly waitsUs: readonly Float64Array[] | undefined;
+  /** Set if the replicas have different limits. `atLeast` is then the lowest, and the highest is at least this. */
+  readonly highest?: number;
+  /** The classes that visits in flight delay much less than they do another class. */
+  readonly unaffected?: ReadonlySet<unknown>;
 }
 
-interface Fit {
-  readonly waited: number;
-  /** The visits whose elapsed time is less than their wait. */
-  readonly violations: number;
+interface Regression {
+  readonly count: number;
   /** The least-squares slope of the elapsed time on the wait, and its standard error. */
   readonly slope: number;
   readonly slopeError: number;
   /** The fraction of the elapsed time that the slope attributes to the waits. A short part of a visit counts for less. */
   readonly share: number;
+}
+
+interface Fit extends Omit<Regression, "count"> {
+  readonly byClass: ReadonlyMap<unknown, Regression>;
+  readonly waited: number;
+  /** The visits whose elapsed time is less than their wait. */
+  readonly violations: number;
   /** The sum of squared residuals without the waits, in units of each class's variance. */
   readonly residual: number;
 }
@@ -52,7 +61,7 @@ const MAX_VIOLATIONS = 0.02;
 /** The factor by which the measured delay of waiting visits may differ from their predicted wait. */
 const MAX_SLOPE_DEVIATION = 0.4;
 /** The number of standard errors from which a difference counts. */
-const Z = 4;
+export const Z = 4;
 /** The `driftOf` the work above which it still contains waits. */
 const MAX_DRIFT = 0.15;
 /** Work that is shorter than this varies with the load of its host, which is no sign of a queue. */
@@ -61,6 +70,8 @@ const JITTER_US = 2_000;
 const MIN_CONTENTION = 0.1;
 /** The least fraction of a visit that contention is compared with. */
 const MIN_PART = 0.2;
+/** A class with this fraction of the visits can contradict a limit by itself. */
+const MIN_CLASS = 0.1;
 
 const isEarlier = (a: number, b: number): boolean => a < b;
 
@@ -122,13 +133,17 @@ export function peakOverlap(
   return overlapsOf(startsUs, endsUs, toleranceUs).reduce((peak, count) => Math.max(peak, count + 1), 0);
 }
 
+/** Returns twice the negative log-likelihood of normal work times, apart from a constant. */
+export const residualOfWork = ({ count, squares }: Moments, toleranceUs: number): number =>
+  count === 0 ? 0 : count * Math.log(squares / count + toleranceUs * toleranceUs);
+
 function fitOf(
   replicas: readonly Visits[],
   waitsOf: (visits: Visits) => ArrayLike<number>,
   toleranceUs: number,
 ): Fit {
-  const classes = new Map<unknown, { wait: Moments; elapsed: Moments; work: Moments }>();
-  let [waited, violations, totalWaitUs, totalUs] = [0, 0, 0, 0];
+  const classes = new Map<unknown, { wait: Moments; elapsed: Moments; work: Moments; us: number }>();
+  let [waited, violations] = [0, 0];
   for (const visits of replicas) {
     const waitsUs = waitsOf(visits);
     for (let at = 0; at < waitsUs.length; at++) {
@@ -139,29 +154,37 @@ function fitOf(
       if (moments === undefined)
         classes.set(
           key,
-          (moments = { wait: createMoments(), elapsed: createMoments(), work: createMoments() }),
+          (moments = { wait: createMoments(), elapsed: createMoments(), work: createMoments(), us: 0 }),
         );
       const waitUs = waitsUs[at]!;
       addValue(moments.wait, waitUs);
       addValue(moments.elapsed, elapsedUs);
       addValue(moments.work, elapsedUs - waitUs);
-      totalWaitUs += waitUs;
-      totalUs += Math.max(elapsedUs, MIN_PART * (visits.endsUs[at]! - visits.arrivalsUs[at]!));
+      moments.us += Math.max(elapsedUs, MIN_PART * (visits.endsUs[at]! - visits.arrivalsUs[at]!));
       if (waitUs > toleranceUs) waited++;
       if (waitUs > elapsedUs + toleranceUs) violations++;
     }
   }
-  let [products, squares, residual] = [0, 0, 0];
-  for (const { wait, elapsed, work } of classes.values()) {
+  let [products, squares, residual, totalWaitUs, totalUs] = [0, 0, 0, 0, 0];
+  const byClass = new Map<unknown, Regression>();
+  for (const [key, { wait, elapsed, work, us }] of classes) {
     const variance = work.squares / work.count + toleranceUs * toleranceUs;
-    products += (elapsed.squares + wait.squares - work.squares) / 2 / variance;
+    const product = (elapsed.squares + wait.squares - work.squares) / 2;
+    byClass.set(key, {
+      count: wait.count,
+      slope: product / wait.squares,
+      slopeError: Math.sqrt(variance / wait.squares),
+      share: ((product / wait.squares) * wait.mean * wait.count) / us,
+    });
+    products += product / variance;
     squares += wait.squares / variance;
-    // Twice the negative log-likelihood of normal residuals, apart from a constant.
-    residual += work.count * Math.log(variance);
+    totalWaitUs += wait.mean * wait.count;
+    totalUs += us;
+    residual += residualOfWork(work, toleranceUs);
   }
   const slope = products / squares;
   const share = (slope * totalWaitUs) / totalUs;
-  return { waited, violations, slope, slopeError: 1 / Math.sqrt(squares), share, residual };
+  return { byClass, waited, violations, slope, slopeError: 1 / Math.sqrt(squares), share, residual };
 }
 
 /**
@@ -194,7 +217,7 @@ export function driftOf(
 }
 
 /** Returns the least whole number from `low` to `high` that passes a test, which `high` and all above the result pass. */
-function leastPassing(low: number, high: number, passes: (value: number) => boolean): number {
+export function leastPassing(low: number, high: number, passes: (value: number) => boolean): number {
   while (low < high) {
     const middle = (low + high) >> 1;
     if (passes(middle)) high = middle;
@@ -219,20 +242,51 @@ function cheapest(low: number, high: number, costOf: (value: number) => number):
     .reduce((best, value) => (costOf(value) < costOf(best) ? value : best));
 }
 
+const countOf = (replicas: readonly Visits[]): number => sum(replicas.map(({ classes }) => classes.length));
+
 /** Infers the limit that a service or a pool has on each of its replicas. */
 export function findLimit(replicas: readonly Visits[], toleranceUs: number): Limit {
   const overlaps = new Map(replicas.map((one) => [one, overlapsOf(one.arrivalsUs, one.endsUs, toleranceUs)]));
   let peak = 1;
   for (const counts of overlaps.values()) for (const count of counts) peak = Math.max(peak, count + 1);
   const fifo = fitLimit(replicas, peak, false, toleranceUs);
-  if (fifo.isExact) return fifo;
-  const { slope, slopeError, share } = fitOf(replicas, (visits) => overlaps.get(visits)!, toleranceUs);
-  if (!(slope > (Z / 2) * slopeError)) return fifo;
+  const crowding = fitOf(replicas, (visits) => overlaps.get(visits)!, toleranceUs);
+  // A class with little variance, such as a health check, dominates the common slope.
+  const minCount = MIN_CLASS * countOf(replicas);
+  const slopes = [crowding, ...[...crowding.byClass.values()].filter(({ count }) => count >= minCount)];
+  const delayed = slopes.filter(({ slope, slopeError }) => slope > (Z / 2) * slopeError);
+  if (delayed.length === 0 && !fifo.isReached) return fifo;
+  // A queue delays all of its classes equally.
+  const steepest = Math.max(0, ...delayed.map(({ slope, slopeError }) => slope - Z * slopeError));
+  const unaffected = new Set(
+    [...crowding.byClass]
+      .filter(([, { slope, slopeError }]) => slope + (Z / 2) * slopeError < steepest / 2)
+      .map(([key]) => key),
+  );
+  const uneven = findUnevenLimit(replicas, toleranceUs);
+  if (uneven !== undefined || fifo.isExact) return { ...(uneven ?? fifo), unaffected };
   const lifo = fitLimit(replicas, peak, true, toleranceUs);
-  if (lifo.isReached && !lifo.hasContention && lifo.residual < fifo.residual - Z * Z) return lifo;
-  if (fifo.isReached) return fifo;
-  const hasContention = slope > 2 * Z * slopeError && share > MIN_CONTENTION;
-  return { ...fifo, atLeast: Math.min(fifo.atLeast, lifo.atLeast), hasContention };
+  if (lifo.isReached && !lifo.hasContention && lifo.residual < fifo.residual - Z * Z)
+    return { ...lifo, unaffected };
+  if (fifo.isReached) return { ...fifo, unaffected };
+  const hasContention = delayed.some(
+    ({ slope, slopeError, share }) => slope > 2 * Z * slopeError && share > MIN_CONTENTION,
+  );
+  return { ...fifo, atLeast: Math.min(fifo.atLeast, lifo.atLeast), hasContention, unaffected };
+}
+
+/** Returns the lowest limit of a replica if another replica exceeds it. */
+function findUnevenLimit(replicas: readonly Visits[], toleranceUs: number): Limit | undefined {
+  if (replicas.length < 2) return undefined;
+  const own = new Map(replicas.map((one) => [one, findLimit([one], toleranceUs)]));
+  const limits = [...own.values()].sort((a, b) => a.atLeast - b.atLeast);
+  const lowest = limits.find(({ isExact }) => isExact);
+  const highest = limits.findLast(({ hasContention }) => !hasContention)?.atLeast ?? 0;
+  if (lowest === undefined || highest <= lowest.atLeast) return undefined;
+  const waitsOf = (one: Visits): Float64Array =>
+    own.get(one)!.waitsUs?.[0] ?? new Float64Array(one.classes.length);
+  const { residual } = fitOf(replicas, waitsOf, toleranceUs);
+  return { ...lowest, isExact: false, highest, residual, waitsUs: replicas.map(waitsOf) };
 }
 
 function fitLimit(replicas: readonly Visits[], peak: number, isLifo: boolean, toleranceUs: number): Limit {
@@ -268,8 +322,12 @@ function fitLimit(replicas: readonly Visits[], peak: number, isLifo: boolean, to
     const worksUs = waitsUs?.[replica]!.map((waitUs, at) => elapsedUs[at]! - waitUs);
     return worksUs !== undefined && driftOf(worksUs, toleranceUs, (at) => classes[at]) > MAX_DRIFT;
   });
-  const countOf = (some: readonly Visits[]): number => sum(some.map(({ classes }) => classes.length));
-  const hasContention = 2 * countOf(drifting) > countOf(replicas);
+  // One queue for all does not fit if the waits of a class are much longer or shorter than it predicts.
+  const minCount = MIN_CLASS * countOf(replicas);
+  const hasMisfit = [...fit(best).byClass.values()].some(
+    (own) => own.count >= minCount && Math.abs(own.slope - 1) > MAX_SLOPE_DEVIATION + Z * own.slopeError,
+  );
+  const hasContention = (isReached && hasMisfit) || 2 * countOf(drifting) > countOf(replicas);
   const isExact = isReached && !hasContention && atLeast === best && !fitsAsWell(best + 1);
   return { atLeast, isReached, isExact, isLifo, hasContention, residual, waitsUs };
 }

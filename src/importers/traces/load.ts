@@ -86,12 +86,13 @@ export function inferLoad(
     notes.push(
       "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so it can queue less than the recorded system did.",
     );
-  const evidence = `${pluralize(recording.length, "request")} in ${formatTime(toUs - fromUs)}`;
   const rateOf: Load["rateOf"] = (some) => {
     const own = Number(((perSecond * sum(some.map(weightOf))) / total).toPrecision(3));
     const value = `${own}/s`;
-    if (!hasRate)
+    const { length } = some.filter(({ startUs }) => startUs >= fromUs && startUs <= toUs);
+    if (!hasRate || length < MIN_REQUESTS)
       return { value, perSecond: own, basis: "assumed", detail: "too few traces to measure a rate" };
+    const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}`;
     if (some.some(({ isMistimed }) => isMistimed))
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
     const isKnown = isSampled || samplingRate !== undefined;

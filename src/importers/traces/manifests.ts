@@ -227,6 +227,14 @@ class ManifestMerger {
     if (service.hasInstances || replicas === before) return;
     // The limit was found for all replicas together.
     const share = (total: unknown): number => Math.ceil(((total as number) * before) / replicas);
+    const pools = settings.has("pools") ? sectionOf(settings, "pools") : undefined;
+    const divided = ({ value }: Finding): Finding => ({
+      value: share(value),
+      basis: "assumed",
+      detail: `the traces show one process with ${value as number}, which is divided among the replicas`,
+      alternative: value,
+    });
+    for (const [name, size] of pools ?? []) pools!.set(name, divided(size as Finding));
     const queue = findingOf(settings, "queueSize");
     if (queue !== undefined)
       settings.set("queueSize", { ...queue, value: share(queue.value), basis: "assumed" });
@@ -238,12 +246,7 @@ class ManifestMerger {
             detail: limit.detail!.replace(/(?<=lower bound )\d+/, (bound) => String(share(Number(bound)))),
             alternative: share(limit.alternative),
           }
-        : {
-            value: share(limit.value),
-            basis: "assumed",
-            detail: `the traces show one process with ${limit.value as number}, which is divided among the replicas`,
-            alternative: limit.value,
-          },
+        : divided(limit),
     );
   }
 

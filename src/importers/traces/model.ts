@@ -26,13 +26,15 @@ import {
   findLimitBeforeSpans,
   findPool,
   findServerLimit,
+  findSharedPools,
   hasBothSpans,
   overheadOf,
   type CallWaits,
   type ReachedLimit,
   type ServerLimit,
 } from "./queueing.ts";
-import { attemptsByCaller, isSynchronous, refineCalls } from "./refine-calls.ts";
+import { attemptsByCaller, isSynchronous, lateEndsOf, refineCalls } from "./refine-calls.ts";
+import { replicasOf } from "./replicas.ts";
 import {
   callsOf,
   endpointsOf,
@@ -84,9 +86,11 @@ export interface Model {
 
 /** The `concurrency` of a service whose limit the traces do not show. */
 export const UNLIMITED = 10_000;
-/** The name of the pool that stands for a lock. Other pools are named after services. */
+/** The name of the pool that stands for a lock. Other pools are named after services or endpoints. */
 const LOCK = "entry-lock";
 const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
+const BYPASS = "its requests wait for a slot only in the scenario";
+const LATE_ENDS = "spans go on long after the response, and callers wait for that time only in the scenario";
 /** A run has about this many requests, within these durations. */
 const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
 
@@ -116,6 +120,10 @@ function isClient(service: Service): boolean {
   );
 }
 
+/** Returns whether an endpoint waits for a slot only in the scenario, so that its latencies are not comparable. */
+const bypassesSlots = ({ bypassing, isLock }: ServerLimit, endpoint: Endpoint): boolean =>
+  isLock !== true && bypassing?.has(endpoint) === true;
+
 class ModelBuilder {
   readonly #graph: CallGraph;
   readonly #load: Load;
@@ -126,8 +134,8 @@ class ModelBuilder {
   readonly #names = new Map<Service | Endpoint, string>();
   readonly #settings: Findings = new Map();
   readonly #waits: CallWaits = { insideUs: new Map(), delayed: new Set() };
-  /** The size of each pool, by caller and then by the service that it connects to. */
-  readonly #pools = new Map<Service, Map<Service, Finding>>();
+  /** Each pool, by caller and then by the service that it connects to. */
+  readonly #pools = new Map<Service, Map<Service, { name: string; limit: ReachedLimit }>>();
   /** The name of the queue in front of each endpoint that is called asynchronously. */
   readonly #queues = new Map<Endpoint, string>();
   readonly #callers = new Map<Service, string[]>();
@@ -189,7 +197,9 @@ class ModelBuilder {
         ).size > 1,
       callers: this.#callers.get(service)!,
     }));
-    const latencies = endpointsOf(this.#services).flatMap((endpoint) => this.#latencyOf(endpoint));
+    const latencies = this.#services.flatMap((service, at) =>
+      endpointsOf([service]).flatMap((one) => (bypassesSlots(limits[at]!, one) ? [] : this.#latencyOf(one))),
+    );
     const { entries, isEvenlySpaced } = this.#load;
     const callsPerSecond =
       (perSecond * sum(endpointsOf(this.#services).map(({ requests }) => requests.length))) / entries.length;
@@ -214,12 +224,19 @@ class ModelBuilder {
       if (limit?.isReached === true) return limit;
       for (const [caller, attempts] of attemptsByCaller(service)) {
         const pool = this.#clients.has(caller) ? undefined : findPool(attempts, this.#waits, toleranceUs);
-        if (pool === undefined) continue;
-        if (!this.#pools.has(caller)) this.#pools.set(caller, new Map());
-        this.#pools.get(caller)!.set(service, this.#reachedLimit(pool));
+        if (pool !== undefined) this.#addPool(caller, [service], pool);
       }
       return undefined;
     });
+    for (const caller of this.#services) {
+      const calls = callsOf(requestsOf(caller)).filter(isSynchronous);
+      const attempts = groupBy(calls.flatMap(attemptsOf), ({ endpoint }) => endpoint.service);
+      const sizes = new Map(
+        Array.from(this.#pools.get(caller) ?? [], ([to, { limit }]) => [to, limit.atLeast]),
+      );
+      for (const { targets, limit } of findSharedPools(attempts, sizes, this.#waits, toleranceUs))
+        this.#addPool(caller, targets, limit);
+    }
     // A wait for a pool before the first call looks like a wait for a slot, until the pool is known.
     return this.#services.map((service, at) => {
       const limit = beforeSpans[at] ?? (this.#pools.has(service) ? inSpansOf(service) : inSpans[at]!);
@@ -230,16 +247,57 @@ class ModelBuilder {
     });
   }
 
+  #addPool(caller: Service, targets: readonly Service[], limit: ReachedLimit): void {
+    const name = `${this.#names.get(targets[0]!)!}${targets.length > 1 ? "-shared" : ""}`;
+    if (!this.#pools.has(caller)) this.#pools.set(caller, new Map());
+    for (const target of targets) this.#pools.get(caller)!.set(target, { name, limit });
+  }
+
+  /** Adds notes on what one queue on each of several equal replicas does not reproduce. */
+  #noteDeviations(service: Service, limit: ServerLimit, imbalance: number | undefined): void {
+    const label = labelOf(service);
+    const pools = Array.from(this.#pools.get(service)?.values() ?? [], (pool) => pool.limit);
+    const uneven = [limit, ...(limit.byEndpoint?.values() ?? []), ...pools].find(
+      ({ highest }) => highest !== undefined,
+    );
+    const overlong = limit.overlong?.size ?? 0;
+    const notes = [
+      uneven !== undefined &&
+        `The replicas of ${label} have different limits, from ${uneven.atLeast} to at least ${uneven.highest}. The scenario gives all of them the lowest, because that replica saturates first under an even load. Its latency is then too high.`,
+      imbalance !== undefined &&
+        `The load of ${label} is uneven: its busiest replica does ${imbalance.toFixed(1)} times an equal share of the work, as with a hot shard or a standby. The scenario spreads the load evenly, so with all replicas it would overstate the capacity by that factor. Check \`replicas\`.`,
+      overlong > 0 &&
+        `The service times of ${label} omit ${pluralize(overlong, "span")} that lasted far longer than the others without holding a slot. The cause can be a stream or a wrong end time.`,
+    ];
+    this.#graph.notes.push(...notes.filter((note) => note !== false));
+  }
+
   #concurrencyOf(service: Service, limit: ServerLimit): Finding {
     const requests = requestsOf(service);
-    if (limit.isReached && limit.isLock !== true) return this.#reachedLimit(limit);
+    const pools = limit.isLock === true ? "the lock" : limit.byEndpoint && "the pools of endpoints";
+    const hasLateEnds = endpointsOf([service]).some((one) => lateEndsOf(one).length > 0);
+    if (limit.isReached && pools === undefined)
+      return hasLateEnds
+        ? {
+            value: limit.atLeast,
+            basis: "assumed",
+            detail: "it is lower if the spans that end late hold no slot",
+            alternative: Math.ceil(limit.atLeast / 2),
+          }
+        : this.#reachedLimit(limit);
     const maxInFlight = this.#shedding.get(service)?.maxInFlight;
     const neededOf = (): number => Math.max(1, this.#neededSlots(requests, limit));
-    if (limit.hasContention || limit.isLock === true)
+    const cause =
+      pools !== undefined
+        ? `the waits for ${pools}`
+        : limit.hasContention
+          ? "unexplained waits"
+          : hasLateEnds && "spans that end late";
+    if (cause !== false)
       return {
         value: maxInFlight ?? Math.max(UNLIMITED, 2 * neededOf()),
         basis: "assumed",
-        detail: `${limit.isLock === true ? "the waits for the lock" : "unexplained waits"} hide any limit`,
+        detail: `${cause} hide any limit`,
         alternative: Math.min(maxInFlight ?? Infinity, neededOf()),
       };
     if (maxInFlight !== undefined && limit.atLeast >= maxInFlight)
@@ -254,22 +312,30 @@ class ModelBuilder {
   }
 
   /** Returns the slots per replica that carry the recorded load with some headroom, by Little's law. */
-  #neededSlots(requests: readonly Request[], { isLock }: ServerLimit): number {
+  #neededSlots(requests: readonly Request[], { isLock, byEndpoint }: ServerLimit): number {
     const { ratePerRequest, isSampled, fromUs, toUs } = this.#load;
     const own = requests.filter(({ startUs }) => startUs >= fromUs && startUs <= toUs);
-    // A request keeps its slot while it waits for a lock.
+    // A request keeps its slot while it waits for a lock or a pool.
+    const keepsSlot = isLock === true || byEndpoint !== undefined;
     const busyUs = sum(
-      own.map(({ startUs, endUs, queuedUs }) => endUs - startUs - (isLock === true ? 0 : queuedUs)),
+      own.map(({ startUs, endUs, queuedUs }) => endUs - startUs - (keepsSlot ? 0 : queuedUs)),
     );
     const inFlight = (ratePerRequest * busyUs) / 1e6 / (replicasOf(requests).value as number);
     return Math.ceil((isSampled ? 1.2 : 1.05) * inFlight);
   }
 
   #reachedLimit(
-    { atLeast, isExact, hasContention }: ReachedLimit,
+    { atLeast, isExact, hasContention, highest }: ReachedLimit,
     evidence = "requests queued for it",
   ): Finding {
     if (isExact && !this.#load.isSampled) return measured(atLeast, evidence);
+    if (highest !== undefined)
+      return {
+        value: atLeast,
+        basis: "assumed",
+        detail: `the lowest limit of a replica; another has at least ${highest}`,
+        alternative: highest,
+      };
     const alternative = Math.ceil(1.5 * atLeast);
     if (hasContention === true && !this.#load.isSampled)
       return {
@@ -287,7 +353,8 @@ class ModelBuilder {
   #serviceOf(service: Service, limit: ServerLimit): Findings {
     const requests = requestsOf(service);
     const findings: Findings = new Map();
-    const replicas = replicasOf(requests);
+    const { imbalance, ...replicas } = replicasOf(requests);
+    this.#noteDeviations(service, limit, imbalance);
     if (replicas.value !== 1 || replicas.basis !== "measured") findings.set("replicas", replicas);
     const concurrency = this.#concurrencyOf(service, limit);
     findings.set("concurrency", concurrency);
@@ -300,12 +367,26 @@ class ModelBuilder {
         basis: concurrency.basis === "measured" ? "measured" : "assumed",
         detail: `${pluralize(shedding.rejected, "request")} rejected with ${shedding.maxInFlight} in flight`,
       });
-    if (limit.isLock === true)
-      sectionOf(findings, "pools").set(
-        LOCK,
-        this.#reachedLimit(limit, "requests queued for it, and released it before their first call"),
+    const limitOf = (endpoint: Endpoint): ServerLimit | undefined =>
+      limit.bypassing?.has(endpoint) === true
+        ? undefined
+        : limit.byEndpoint
+          ? limit.byEndpoint.get(endpoint)
+          : limit;
+    const held = new Map<ServerLimit | undefined, string>();
+    for (const endpoint of service.endpoints.values()) {
+      const own = limitOf(endpoint);
+      if (own?.isReached !== true || held.has(own) || (own === limit && own.isLock !== true)) continue;
+      held.set(
+        own,
+        own === limit ? LOCK : `${this.#names.get(endpoint)!}-${own.isLock === true ? "lock" : "workers"}`,
       );
-    const doubt = this.#doubtAboutWork(limit);
+      const evidence =
+        own.isLock === true
+          ? "requests queued for it, and released it before their first call"
+          : "requests queued for it, and those of other endpoints did not";
+      sectionOf(findings, "pools").set(held.get(own)!, this.#reachedLimit(own, evidence));
+    }
     const hasRisingErrors = shedding !== undefined && shedding.maxInFlight === undefined;
     const sent = callsOf(requests);
     const queues = requests.some(({ queuedUs }) => queuedUs > 0) || concurrency.basis !== "assumed";
@@ -315,8 +396,8 @@ class ModelBuilder {
         basis: "assumed",
         detail: "abandoned requests run to completion",
       });
-    for (const [target, size] of this.#pools.get(service) ?? [])
-      sectionOf(findings, "pools").set(this.#names.get(target)!, size);
+    for (const pool of this.#pools.get(service)?.values() ?? [])
+      sectionOf(findings, "pools").set(pool.name, this.#reachedLimit(pool.limit));
     if (sent.some(({ topic }) => topic !== undefined))
       findings.set("policy", {
         value: { timeout: longTimeoutOf(0) },
@@ -337,16 +418,31 @@ class ModelBuilder {
       toleranceUs: this.#graph.toleranceUs,
       loss: 0.005,
       delayed: this.#waits.delayed,
-      held: limit.isLock === true ? { pool: LOCK } : undefined,
       targetOf: (call: Request): Target =>
         call.topic === undefined && ownPolicies.has(call.endpoint)
           ? { ...this.#targetOf(call), policy: ownPolicies.get(call.endpoint) }
           : this.#targetOf(call),
     };
     for (const endpoint of service.endpoints.values()) {
-      const { steps, samples, caveats } = inferSteps(endpoint, context);
-      const value = steps.length === 1 && typeof steps[0] !== "string" ? steps[0] : steps;
-      const noted = hasRisingErrors ? [RISING_ERRORS, ...caveats] : caveats;
+      const queue = limitOf(endpoint);
+      const pool = held.get(queue);
+      const isLock = queue?.isLock === true;
+      const { steps, samples, caveats } = inferSteps(
+        { ...endpoint, requests: endpoint.requests.filter((one) => limit.overlong?.has(one) !== true) },
+        { ...context, held: isLock ? { pool: pool! } : undefined },
+      );
+      const body = pool === undefined || isLock ? steps : [{ pool, steps }];
+      const value = body.length === 1 && typeof body[0] !== "string" ? body[0] : body;
+      const noted = [
+        ...(hasRisingErrors ? [RISING_ERRORS] : []),
+        ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
+        ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),
+        ...(queue !== limit && queue?.isLifo === true
+          ? ["its pool serves the oldest request first, not the latest"]
+          : []),
+        ...caveats,
+      ];
+      const doubt = this.#doubtAboutWork(queue ?? limit);
       const own = doubt === undefined ? noted : [doubt, ...noted];
       const evidence = pluralize(samples, "request");
       sectionOf(findings, "endpoints").set(
@@ -362,10 +458,12 @@ class ModelBuilder {
   }
 
   /** Returns why the service times behind a limit are not measured, if they are not. */
-  #doubtAboutWork({ hasContention, isReached, isExact }: ServerLimit): string | undefined {
+  #doubtAboutWork({ hasContention, isReached, isExact, highest }: ServerLimit): string | undefined {
     if (hasContention) return "the service times include waits";
     if (this.#load.isSampled) return "a sample can hide waits in the service times";
-    return isReached && !isExact ? "the service times are longer if the limit is higher" : undefined;
+    return isReached && !isExact && highest === undefined
+      ? "the service times are longer if the limit is higher"
+      : undefined;
   }
 
   #policyOf(calls: readonly Request[]): Finding | Findings {
@@ -381,8 +479,8 @@ class ModelBuilder {
         );
       return { call: this.#queues.get(endpoint)! };
     }
-    const hasPool = this.#pools.get(caller!.endpoint.service)?.has(endpoint.service) === true;
-    return { call: this.#pathOf(endpoint), ...(hasPool && { pool: this.#names.get(endpoint.service)! }) };
+    const pool = this.#pools.get(caller!.endpoint.service)?.get(endpoint.service)?.name;
+    return { call: this.#pathOf(endpoint), ...(pool !== undefined && { pool }) };
   }
 
   /** Adds a client group for each service that receives requests from outside, and returns their total rate. */
@@ -486,49 +584,4 @@ class ModelBuilder {
       },
     ];
   }
-}
-
-/** A process counts as active for this many of its mean gaps before its first request and after its last. */
-const IDLE_GAPS = 3;
-/** The fraction of requests that must find the same number of active processes for it to be measured. */
-const STEADY_REPLICAS = 0.6;
-
-/** Returns the number of processes that most requests found active. Restarts and rollouts add processes, but not replicas. */
-function replicasOf(requests: readonly Request[]): Finding {
-  const traced = requests.find(({ instance }) => instance >= 0)?.instance;
-  if (requests.every(({ instance }) => instance === traced || instance < 0)) return measured(1);
-  const processes = groupBy(
-    requests.filter(({ instance }) => instance >= 0),
-    ({ instance }) => instance,
-  );
-  const arrivals = Array.from(processes.values(), (own) => sortedOf(own.map(({ startUs }) => startUs)));
-  const all = sortedOf(arrivals.flatMap((own) => Array.from(own)));
-  const lifetimes = arrivals.map((own) => {
-    // Long pauses between recordings do not make a process idle.
-    const gapsUs = sortedOf(Array.from(own.subarray(1), (us, at) => us - own[at]!));
-    const idleUs = gapsUs.length === 0 ? 0 : (IDLE_GAPS * percentile(gapsUs, 0.5)) / Math.LN2;
-    return [own[0]! - idleUs, own.at(-1)! + idleUs] as const;
-  });
-  const [starts, ends] = [0, 1].map((side) => sortedOf(lifetimes.map((lifetime) => lifetime[side]!)));
-  let [started, ended] = [0, 0];
-  const counts = all
-    .map((us) => {
-      while (started < starts!.length && starts![started]! <= us) started++;
-      while (ends![ended]! < us) ended++;
-      return started - ended;
-    })
-    .sort();
-  const value = percentile(counts, 0.5);
-  if (
-    counts.filter((count) => count === value).length >= STEADY_REPLICAS * counts.length &&
-    counts.length >= 5 * processes.size
-  )
-    return measured(value, "served requests at the same time");
-  const [least, most] = [counts[0]!, counts.at(-1)!];
-  return {
-    value,
-    basis: "assumed",
-    detail: `${least === most ? most : `${least} to ${most}`} of ${processes.size} processes were active at a time`,
-    alternative: value < most ? most : value < processes.size ? processes.size : Math.min(least, value - 1),
-  };
 }

@@ -205,10 +205,44 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
   const chains = calls.filter(({ outcome }) => outcome !== "ok").map(attemptsOf);
   if (chains.length === 0) return undefined;
   const attempts = calls.concat(chains.flatMap((chain) => chain.slice(1)));
-  return new Map<string, Finding | Findings>([
-    ["timeout", timeoutOf(attempts, toleranceUs)],
-    ["retry", retryOf(chains, calls.length)],
-  ]);
+  const cut = findCutAttempts(chains, toleranceUs);
+  const whole = cut.size === 0 ? attempts : attempts.filter((one) => !cut.has(one));
+  const policy: Findings = new Map([["timeout", timeoutOf(whole, toleranceUs)]]);
+  if (cut.size >= MIN_OWN_FAILURES) policy.set("deadline", deadlineOf(calls, cut, toleranceUs));
+  return policy.set("retry", retryOf(chains, calls.length, cut));
+}
+
+/** Returns the last attempts that were abandoned sooner than the timeout of the attempts before them. */
+function findCutAttempts(chains: readonly (readonly Request[])[], toleranceUs: number): Set<Request> {
+  const earlierOf = (chain: readonly Request[]): number[] =>
+    chain
+      .slice(0, -1)
+      .filter(({ outcome }) => outcome === "timeout")
+      .map(callTimeOf);
+  const times = sortedOf(chains.flatMap(earlierOf));
+  const cut = chains.filter((chain) => {
+    const [last, earlier] = [chain.at(-1)!, sortedOf(earlierOf(chain))];
+    if (last.outcome !== "timeout" || earlier.length === 0) return false;
+    // One timer can fire late, and another endpoint can have a longer timeout.
+    const timeoutUs = Math.min(earlier[0]!, percentile(times, 0.5));
+    return callTimeOf(last) < (1 - TIMEOUT_SPREAD) * timeoutUs - toleranceUs;
+  });
+  return new Set(cut.map((chain) => chain.at(-1)!));
+}
+
+function deadlineOf(calls: readonly Request[], cut: ReadonlySet<Request>, toleranceUs: number): Finding {
+  const totalOf = (call: Request): number => lastAttemptOf(call).receivedUs - call.sentUs;
+  const times = sortedOf(calls.filter((call) => cut.has(lastAttemptOf(call))).map(totalOf));
+  const limitUs = (1 + TIMEOUT_SPREAD) * percentile(times, 0.1) + toleranceUs;
+  const evidence = `cut short the last attempt of ${pluralize(cut.size, "call")}`;
+  if (calls.filter((call) => totalOf(call) > limitUs).length <= 0.2 * cut.size)
+    return measured(formatMeasured(percentile(times, 0.5)), evidence);
+  return {
+    value: formatMeasured(calls.reduce((longest, call) => Math.max(longest, totalOf(call)), 0)),
+    basis: "assumed",
+    detail: `${evidence}, after different times`,
+    alternative: formatMeasured(percentile(times, 0.1)),
+  };
 }
 
 /** Fewer failed calls do not show that an endpoint has a policy of its own. */
@@ -230,6 +264,7 @@ export function findStricterPolicies(
       calls.filter((call) => call.endpoint === endpoint),
       toleranceUs,
     )!;
+    policy.delete("deadline");
     const others = calls.filter((call) => call.endpoint !== endpoint);
     const abandoned = failed.flatMap(attemptsOf).filter(({ outcome }) => outcome === "timeout");
     const limitUs =
@@ -277,18 +312,25 @@ function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
 /** The failures of the scenario format that each outcome stands for. */
 const FAILURES = { timeout: ["timeout"], error: ["error", "throttled", "rejected", "disconnected"] } as const;
 
-/** @param chains - The attempts of each call whose first attempt failed. */
-function retryOf(chains: readonly (readonly Request[])[], calls: number): Findings {
+/**
+ * @param chains - The attempts of each call whose first attempt failed.
+ * @param cut - The attempts that a deadline ended. More might have followed them.
+ */
+function retryOf(
+  chains: readonly (readonly Request[])[],
+  calls: number,
+  cut: ReadonlySet<Request>,
+): Findings {
   const most = chains.reduce((longest, { length }) => Math.max(longest, length), 1);
   const retried = new Set(chains.flatMap((chain) => chain.slice(0, -1).map(({ outcome }) => outcome)));
   const failed = chains.filter((chain) => chain.at(-1)!.outcome !== "ok");
   const exhausted = failed.filter((chain) => most === 1 || retried.has(chain.at(-1)!.outcome));
-  const full = exhausted.filter(({ length }) => length === most).length;
+  const full = exhausted.filter((chain) => chain.length === most && !cut.has(chain.at(-1)!)).length;
   // Calls that end after fewer attempts point to a deadline or a retry budget, which hides the limit.
   const isExact = full > 0 && 2 * full >= exhausted.length;
   const maxAttempts = isExact
     ? measured(most, `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}`)
-    : unknownAttemptsOf(calls, chains.length / calls, most, full === 0);
+    : unknownAttemptsOf(calls, chains.length / calls, most, full === 0 && cut.size === 0);
   const retry: Findings = new Map([["maxAttempts", maxAttempts]]);
   if (most === 1) return retry;
   for (const [key, finding] of backoffOf(chains)) retry.set(key, finding);
@@ -302,7 +344,7 @@ function retryOf(chains: readonly (readonly Request[])[], calls: number): Findin
 
 function unknownAttemptsOf(calls: number, failureRate: number, most: number, isUnused: boolean): Finding {
   const failuresWith = (attempts: number): number => calls * failureRate ** attempts;
-  const detail = isUnused ? "no call used them all" : "most failed calls ended sooner";
+  const detail = isUnused ? "no call used them all" : "most failed calls ended sooner, as at a deadline";
   if (!isUnused || failuresWith(most) < 3 || failureRate > 0.9)
     return { value: most, basis: "lower bound", detail, alternative: most + 2 };
   // Simulated attempts fail independently, so the lower bound would fail calls that the real system completed.

@@ -1,8 +1,17 @@
 /** Finds where requests waited: for a service's slots, or for a connection of their caller's pool. */
-import { groupBy, percentile, popFromHeap, pushOnHeap } from "../../base/index.ts";
-import { findLimit, peakOverlap, type Limit } from "./concurrency-limit.ts";
+import {
+  addValue,
+  createMoments,
+  type Moments,
+  groupBy,
+  percentile,
+  popFromHeap,
+  pushOnHeap,
+  sum,
+} from "../../base/index.ts";
+import { findLimit, peakOverlap, residualOfWork, Z, type Limit } from "./concurrency-limit.ts";
 import { callTimeOf, sortedOf } from "./policies.ts";
-import { requestsOf, type Request, type Service } from "./requests.ts";
+import { requestsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 import { quickFailuresOf } from "./shedding.ts";
 
 /** The waits that have been found in the caller's view of a request. */
@@ -13,7 +22,9 @@ export interface CallWaits {
   readonly delayed: Set<Request>;
 }
 
-export type ReachedLimit = Pick<Limit, "atLeast" | "isExact"> & { readonly hasContention?: boolean };
+export type ReachedLimit = Pick<Limit, "atLeast" | "isExact" | "highest"> & {
+  readonly hasContention?: boolean;
+};
 
 /** Reads the columns of `Visits` from a request. */
 interface View {
@@ -40,7 +51,7 @@ function limitOf(
     const classes = own.map((request, at) => {
       arrivalsUs[at] = keys[order[at]!]!;
       endsUs[at] = endOf(request);
-      elapsedUs[at] = isCutShort(request) || request.isMistimed ? NaN : elapsedOf(request);
+      elapsedUs[at] = isUntimed(request) ? NaN : elapsedOf(request);
       return request.endpoint;
     });
     return { arrivalsUs, endsUs, elapsedUs, classes };
@@ -62,41 +73,174 @@ function limitOf(
 const isCutShort = ({ outcome, outage, hasFailed, calls }: Request): boolean =>
   outcome === "timeout" || outage === "timeout" || (outage !== undefined && hasFailed && calls.length === 0);
 
+const isUntimed = (request: Request): boolean => isCutShort(request) || request.isMistimed;
+
 export interface ServerLimit extends Limit {
   /** Whether a request releases it before its first call, as it does a lock. Otherwise, it limits the slots. */
   readonly isLock?: boolean;
+  /** Set if the endpoints do not share one queue, to the limit of each. Endpoints that share one have the same object. */
+  readonly byEndpoint?: ReadonlyMap<Endpoint, ServerLimit>;
+  /** The endpoints that take no slot, and that would use too little of the limit to matter. */
+  readonly bypassing?: ReadonlySet<Endpoint>;
+  /** The requests whose spans are too long to have held a slot, unlike the others of their endpoints. */
+  readonly overlong?: ReadonlySet<Request>;
 }
 
 /** Returns the time at which a request makes its first call, or ends without one. */
 export const leadEndOf = ({ endUs, calls }: Request): number => Math.min(endUs, calls[0]?.sentUs ?? endUs);
 
-/** Returns the limit of a service whose spans include the time in its queue, and sets `queuedUs`. */
-export function findServerLimit(service: Service, { delayed }: CallWaits, toleranceUs: number): ServerLimit {
+/** Requests that are taken to share a queue, with its limit and their waits. */
+interface Part {
+  readonly requests: readonly Request[];
+  readonly limit: ServerLimit;
+  readonly queuedUs: Float64Array;
+}
+
+/** A span can be a stream, or have a wrong end, if it is this many times as long as the 99th percentile. */
+const OVERLONG = 3;
+/** The fraction of a service's busy time that can bypass its slots, and still use them in the scenario. */
+const MAX_BYPASS = 0.02;
+/** The number of the busiest endpoints that are tried with a queue of their own. */
+const MAX_QUEUES = 8;
+
+const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
+const endpointOf = ({ endpoint }: Request): Endpoint => endpoint;
+const busyOf = (parts: readonly Part[]): number =>
+  sum(parts.map(({ requests, queuedUs }) => sum(requests.map((one, at) => durationOf(one) - queuedUs[at]!))));
+
+/**
+ * Returns the limit of a service whose spans include the time in its queue, and sets `queuedUs`. It compares one queue
+ * for all requests with one that some of them bypass, and with a queue for each endpoint.
+ */
+export function findServerLimit(service: Service, waits: CallWaits, toleranceUs: number): ServerLimit {
   const all = requestsOf(service);
   const quick = quickFailuresOf(service);
   const requests = all.filter((request) => request.source !== "lost" && !quick.has(request));
-  const heldUntil = (endOf: View["endOf"]): Limit => {
-    for (const request of all) request.queuedUs = 0;
-    return limitOf(
+  const partOf = (some: readonly Request[]): Part => fitPart(some, waits, toleranceUs);
+  const shared = partOf(requests);
+  const longUs = requests.length === 0 ? 0 : OVERLONG * percentile(sortedOf(requests.map(durationOf)), 0.99);
+  const isLong = (request: Request): boolean => durationOf(request) > longUs;
+  const withoutBypass = (part: Part): Part[] => {
+    const bypasses = (one: Request): boolean =>
+      part.limit.unaffected?.has(one.endpoint) === true || isLong(one);
+    const others = part.requests.filter(bypasses);
+    if (others.length === 0 || others.length === part.requests.length) return [part];
+    const rest = partOf(part.requests.filter((one) => !bypasses(one)));
+    const parts = [rest, partOf(others)];
+    return rest.limit.isReached && isBetter(parts, [part]) ? parts : [part];
+  };
+  // Long spans are left out, because they would dominate the variance of their endpoint.
+  const residualOf = (parts: readonly Part[]): number => {
+    const works = new Map<Endpoint, Moments>();
+    for (const part of parts)
+      for (const [at, request] of part.requests.entries()) {
+        const elapsedUs = isLong(request) || isUntimed(request) ? NaN : leadOf(request, waits);
+        if (!works.has(request.endpoint)) works.set(request.endpoint, createMoments());
+        if (!Number.isNaN(elapsedUs)) addValue(works.get(request.endpoint)!, elapsedUs - part.queuedUs[at]!);
+      }
+    return sum(Array.from(works.values(), (work) => residualOfWork(work, toleranceUs)));
+  };
+  const isBetter = (parts: readonly Part[], others: readonly Part[]): boolean =>
+    residualOf(parts) + Z * Z * Math.max(1, parts.length - others.length) < residualOf(others);
+  // An endpoint that shares a queue can seem to have a smaller one of its own.
+  const addPart = (parts: Part[], part: Part): void => {
+    for (const [at, other] of parts.entries()) {
+      const joined = withoutBypass(partOf([...other.requests, ...part.requests]));
+      if (!joined[0]!.limit.isReached || isBetter([other, part], joined)) continue;
+      parts.splice(at, 1, ...joined);
+      return;
+    }
+    parts.unshift(part);
+  };
+  let parts = withoutBypass(shared);
+  if (service.endpoints.size > 1 && shared.limit.unaffected !== undefined) {
+    const own = [...groupBy(requests, endpointOf).values()]
+      .sort((a, b) => b.length - a.length)
+      .slice(0, MAX_QUEUES)
+      .map(partOf)
+      .filter(({ limit }) => limit.isReached || limit.hasContention);
+    const separate = new Set(own.map((part) => part.requests[0]!.endpoint));
+    const rest = requests.filter(({ endpoint }) => !separate.has(endpoint));
+    const others = own.length > 0 && rest.length > 0 ? withoutBypass(partOf(rest)) : [];
+    if (own.length > 0 && (!parts[0]!.limit.isExact || isBetter([...own, ...others], parts))) {
+      const split: Part[] = [];
+      for (const part of [...own, ...others.slice(0, 1)]) addPart(split, part);
+      split.push(...others.slice(1));
+      if (split.some(({ limit }) => limit.isExact) && isBetter(split, parts)) parts = split;
+    }
+  }
+  for (const request of all) request.queuedUs = 0;
+  for (const part of parts)
+    for (const [at, request] of part.requests.entries()) request.queuedUs = Math.round(part.queuedUs[at]!);
+  return parts.length === 1 ? parts[0]!.limit : joinParts(parts);
+}
+
+/** An endpoint belongs to the first part that has one of its requests. */
+function joinParts(parts: readonly Part[]): ServerLimit {
+  const owners = new Map<Endpoint, Part>();
+  const overlong = new Set<Request>();
+  for (const part of parts)
+    for (const request of part.requests)
+      if (!owners.has(request.endpoint)) owners.set(request.endpoint, part);
+      else if (owners.get(request.endpoint) !== part) overlong.add(request);
+  const [main, ...others] = [...new Set(owners.values())].sort(
+    (a, b) => Number(b.limit.isReached) - Number(a.limit.isReached),
+  ) as [Part, ...Part[]];
+  const light = others.map((part) => ({
+    ...part,
+    requests: part.requests.filter((request) => !overlong.has(request)),
+  }));
+  if (light.every(({ limit }) => !limit.isReached) && busyOf(light) <= MAX_BYPASS * busyOf([main]))
+    return {
+      ...main.limit,
+      overlong,
+      bypassing: new Set(light.flatMap((part) => part.requests.map(endpointOf))),
+    };
+  // Unexplained waits can be for a queue that another part shares.
+  const hasContention = [main, ...others].some(({ limit }) => limit.hasContention);
+  const limits = new Map(
+    parts.map((part) => [
+      part,
+      { ...part.limit, hasContention, isExact: part.limit.isExact && !hasContention },
+    ]),
+  );
+  return {
+    ...main.limit,
+    isLock: false,
+    isLifo: false,
+    hasContention,
+    byEndpoint: new Map(Array.from(owners, ([endpoint, part]) => [endpoint, limits.get(part)!])),
+    overlong,
+  };
+}
+
+/** Returns the time before a request's first call, or NaN if it includes the wait for a connection. */
+const leadOf = (request: Request, { delayed }: CallWaits): number =>
+  delayed.has(request.calls[0]!) ? NaN : leadEndOf(request) - request.startUs;
+
+function fitPart(requests: readonly Request[], waits: CallWaits, toleranceUs: number): Part {
+  const heldUntil = (endOf: View["endOf"]): Part => {
+    for (const request of requests) request.queuedUs = 0;
+    const limit = limitOf(
       requests,
       {
         replicaOf: ({ instance }) => instance,
         arrivalOf: ({ startUs }) => startUs,
         endOf,
-        elapsedOf: (request) => (delayed.has(request.calls[0]!) ? NaN : leadEndOf(request) - request.startUs),
+        elapsedOf: (request) => leadOf(request, waits),
       },
       (request, waitUs) => (request.queuedUs = waitUs),
       toleranceUs,
     );
+    return { requests, limit, queuedUs: Float64Array.from(requests, (request) => request.queuedUs) };
   };
   const slots = heldUntil(({ endUs }) => endUs);
-  if (!(slots.isReached || slots.hasContention) || requests.every(({ calls }) => calls.length === 0))
-    return slots;
-  const queuedUs = Float64Array.from(requests, (request) => request.queuedUs);
-  const lock = heldUntil(leadEndOf);
-  if (lock.isExact && !lock.isLifo && lock.residual < slots.residual) return { ...lock, isLock: true };
-  for (const [at, request] of requests.entries()) request.queuedUs = Math.round(queuedUs[at]!);
-  return slots;
+  const { isReached, hasContention, residual } = slots.limit;
+  if (!(isReached || hasContention) || requests.every(({ calls }) => calls.length === 0)) return slots;
+  const { limit, queuedUs } = heldUntil(leadEndOf);
+  return limit.isExact && !limit.isLifo && limit.residual < residual
+    ? { requests, limit: { ...limit, isLock: true }, queuedUs }
+    : slots;
 }
 
 /** Returns whether both spans of a synchronous call are known. */
@@ -162,23 +306,18 @@ const MAX_LEADS = 10_000;
 /** The time within which a pool passes a connection on, in addition to the tolerance. */
 const HANDOFF_US = 500;
 
-/**
- * Finds a pool whose wait precedes the client span. The calls then never exceed its size, and at that size they start
- * just as the call of another request ends, much more often than they do below it.
- */
-function findPoolBeforeSpans(
-  attempts: readonly Request[],
-  waits: CallWaits,
-  toleranceUs: number,
-): ReachedLimit | undefined {
-  const replicas = Array.from(
+/** Returns the calls that have client spans, for each replica of their caller and in order of their start. */
+const byReplica = (attempts: readonly Request[]): Request[][] =>
+  Array.from(
     groupBy(
       attempts.filter(({ hasClientSpan, caller }) => hasClientSpan && !caller!.isMistimed),
       ({ caller }) => caller!.instance,
     ).values(),
-    (own) => own.toSorted((a, b) => a.sentUs - b.sentUs),
+    (own) => own.sort((a, b) => a.sentUs - b.sentUs),
   );
-  const size = replicas.reduce(
+
+const peakOf = (replicas: readonly Request[][], toleranceUs: number): number =>
+  replicas.reduce(
     (most, calls) =>
       Math.max(
         most,
@@ -190,12 +329,61 @@ function findPoolBeforeSpans(
       ),
     0,
   );
+
+/**
+ * Finds the pools that one service uses for its calls to several others.
+ *
+ * @param attempts - The service's attempts, by their target.
+ * @param sizes - The size of the pool that each target appears to have by itself.
+ */
+export function findSharedPools(
+  attempts: ReadonlyMap<Service, readonly Request[]>,
+  sizes: ReadonlyMap<Service, number>,
+  waits: CallWaits,
+  toleranceUs: number,
+): { targets: Service[]; limit: ReachedLimit }[] {
+  const left = new Set(attempts.keys());
+  const callsTo = (targets: readonly Service[]): Request[] => targets.flatMap((one) => attempts.get(one)!);
+  const poolOf = (targets: Service[]): { targets: Service[]; limit: ReachedLimit }[] => {
+    const limit = targets.length < 2 ? undefined : findPoolBeforeSpans(callsTo(targets), waits, toleranceUs);
+    if (limit === undefined) return [];
+    for (const target of targets) left.delete(target);
+    return [{ targets, limit }];
+  };
+  const pools = poolOf([...left]);
+  for (const [first, size] of sizes) {
+    if (!left.has(first)) continue;
+    const targets = [first];
+    for (const other of left)
+      if (other !== first && peakOf(byReplica(callsTo([...targets, other])), toleranceUs) <= size)
+        targets.push(other);
+    pools.push(...poolOf(targets));
+  }
+  return pools;
+}
+
+/**
+ * Finds a pool whose wait precedes the client span. The calls then never exceed its size, and at that size they start
+ * just as the call of another request ends, much more often than they do below it.
+ */
+function findPoolBeforeSpans(
+  attempts: readonly Request[],
+  waits: CallWaits,
+  toleranceUs: number,
+): ReachedLimit | undefined {
+  const replicas = byReplica(attempts);
+  const size = peakOf(replicas, toleranceUs);
+  const poolOf = (calls: readonly Request[]): number =>
+    findPoolBeforeSpans(calls, waits, toleranceUs)?.atLeast ?? size;
+  const smaller = replicas.filter((calls) => peakOf([calls], toleranceUs) < size);
+  if (smaller.some((calls) => poolOf(calls) < size))
+    return { atLeast: sortedOf(replicas.map(poolOf))[0]!, isExact: false, highest: size };
   const leadsUs = attempts
     .slice(0, MAX_LEADS)
     .filter(({ caller }) => caller!.queuedUs === 0)
     .map(({ caller }) => leadEndOf(caller!) - caller!.startUs);
   const hasLead = leadsUs.length > 0 && percentile(sortedOf(leadsUs), 0.05) > 2 * (HANDOFF_US + toleranceUs);
-  let [handoffs, filled] = [0, 0];
+  let [handoffs, crossings, filled] = [0, 0, 0];
   const delayed: Request[] = [];
   const endsFirst = (a: Request, b: Request): boolean => a.receivedUs < b.receivedUs;
   for (const calls of replicas) {
@@ -217,10 +405,19 @@ function findPoolBeforeSpans(
         released !== undefined &&
         released.caller !== caller &&
         caller!.startUs + (hasLead ? 0 : caller!.queuedUs) < released.receivedUs - toleranceUs;
-      if (wasWaiting && call.sentUs - released!.receivedUs <= HANDOFF_US + toleranceUs) handoffs++;
+      if (!wasWaiting || call.sentUs - released!.receivedUs > HANDOFF_US + toleranceUs) continue;
+      handoffs++;
+      if (released!.endpoint.service !== call.endpoint.service) crossings++;
     }
   }
   if (handoffs < MIN_HANDOFFS) return undefined;
+  // A pool for several services passes connections between them, and separate pools do not.
+  const shares = Array.from(
+    groupBy(attempts, ({ endpoint }) => endpoint.service).values(),
+    ({ length }) => length / attempts.length,
+  );
+  const expected = handoffs * (1 - sum(shares.map((share) => share * share)));
+  if (shares.length > 1 && crossings < Math.max(MIN_HANDOFFS, expected / 2)) return undefined;
   // By chance, a call starts that soon after an end about as often as the window fits between two ends.
   const typicalUs = percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
   const chance = (size * (HANDOFF_US + 2 * toleranceUs)) / typicalUs;

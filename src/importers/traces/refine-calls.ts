@@ -1,7 +1,7 @@
 /** Classifies the calls of a graph: timeouts, outages, background calls, retries and recursion. */
-import { formatList, groupBy, groupDigits, pluralize } from "../../base/index.ts";
+import { formatList, groupBy, groupDigits, percentile, pluralize, sum } from "../../base/index.ts";
 import { markClockSteps } from "./clock-steps.ts";
-import { callTimeOf, linkRetries, markOutages, markTimeouts } from "./policies.ts";
+import { callTimeOf, linkRetries, markOutages, markTimeouts, sortedOf } from "./policies.ts";
 import {
   callsOf,
   endpointsOf,
@@ -29,6 +29,14 @@ export const attemptsByCaller = (service: Service): Map<Service, Request[]> =>
 export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Service, Shedding> {
   for (const service of services)
     for (const attempts of attemptsByCaller(service).values()) markTimeouts(attempts);
+  const late = services.flatMap((service) => {
+    const count = sum(endpointsOf([service]).map(trimLateEnds));
+    return count === 0 ? [] : `${pluralize(count, "span")} of ${labelOf(service)}`;
+  });
+  if (late.length > 0)
+    notes.push(
+      `Server spans end long after their callers received the response: ${formatList(late)}. Their end times were replaced with those of the client spans.`,
+    );
   const stepped = markClockSteps(services).map(labelOf);
   if (stepped.length > 0)
     notes.push(
@@ -70,6 +78,33 @@ export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Se
       `${pluralize(tooDeep, "call")} below recursion depth ${MAX_DEPTH} count as work of their callers.`,
     );
   return shedding;
+}
+
+/** A server span ends late if it outlasts its client span by this time, and by the median time of a call. */
+const MIN_LATE_US = 20_000;
+/** If a larger fraction of an endpoint's spans ends late, it may work after it has responded. */
+const MAX_LATE = 0.02;
+
+const hasResponse = (one: Request): boolean =>
+  one.source === "server" && one.hasClientSpan && isSynchronous(one) && one.outcome === "ok";
+const excessOf = (call: Request): number => call.endUs - call.startUs - callTimeOf(call);
+const medianOf = (values: readonly number[]): number => percentile(sortedOf(values), 0.5);
+
+/** Returns the requests whose server spans are much longer than their successful calls. */
+export function lateEndsOf({ requests }: Endpoint): Request[] {
+  const suspects = requests.filter((call) => excessOf(call) > MIN_LATE_US && hasResponse(call));
+  if (suspects.length === 0) return [];
+  const typicalUs = medianOf(requests.filter(hasResponse).map(callTimeOf));
+  return suspects.filter((call) => excessOf(call) > typicalUs);
+}
+
+/** Shortens the spans that end late if they are rare, and returns their number. */
+function trimLateEnds(endpoint: Endpoint): number {
+  const late = lateEndsOf(endpoint);
+  if (late.length === 0 || late.length > Math.max(1, MAX_LATE * endpoint.requests.length)) return 0;
+  const usualUs = Math.min(0, medianOf(endpoint.requests.filter(hasResponse).map(excessOf)));
+  for (const call of late) call.endUs = call.startUs + Math.max(0, callTimeOf(call) + usualUs);
+  return late.length;
 }
 
 /** Describes the calls and messages of which only one end is in the traces. */

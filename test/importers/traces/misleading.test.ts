@@ -9,7 +9,7 @@ import {
 } from "../../../src/importers/index.ts";
 import { createRun, estimateCapacity, type Scenario } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
-import { call, importedSpans, slots, traces, type Span } from "./recording.ts";
+import { call, imported, importedSpans, slots, toOtlp, traces, type Span } from "./recording.ts";
 
 /** The work of `db` takes 100 ms on average, so 4 slots carry 40 requests per second. */
 const workOf = (random: () => number): number => 40 + 60 * (random() + random());
@@ -215,7 +215,180 @@ describe("limits", () => {
   });
 });
 
+describe("requests that do not share one queue", () => {
+  it.each([
+    ["ignores a health check", 0.5, 40, "concurrency: 4 # measured"],
+    ["gives a pool to the others beside an endpoint", 60, 15, "get-workers: 4 # measured"],
+    ["gives a pool to the others beside a stream", 50_000, 1e6, "get-workers: 4 # measured"],
+  ])("%s that takes no slot", async (_, ms, every, expected) => {
+    const others = traces(
+      Math.ceil(1_500 / every),
+      32 / Math.min(40, every),
+      (t, __, random) => db(t, t + ms * (0.5 + random()), { name: "other" }),
+      2,
+    );
+    const { text, scenario } = await importedSpans([...fifo(1_500, 32), ...others]);
+    expect(text).toContain(expected);
+    expect(capacityOf(scenario) / (40 * (1 + 1 / every))).toBeCloseTo(1, 1);
+  });
+
+  /** Each entry is an endpoint with its queue and its rate. */
+  const endpoints = (...entries: [string, ReturnType<typeof slots>, number][]): Span[] =>
+    entries
+      .flatMap(([name, acquire, rate], seed) =>
+        traces(50 * rate, rate, (t, _, random) => db(t, workOf(random), { name }), seed + 1).map((span) => ({
+          span,
+          acquire,
+        })),
+      )
+      .sort((a, b) => a.span.from - b.span.from)
+      .map(({ span, acquire }) => ({ ...span, to: acquire(span.from, span.to) + span.to }));
+
+  it("finds the bulkhead of each endpoint, and the endpoints that share one", async () => {
+    const shared = slots(5);
+    const { text, at } = await importedSpans(
+      endpoints(["a", slots(2), 15], ["b", shared, 20], ["c", shared, 20]),
+    );
+    const sizes = at("services.db.pools") as Record<string, number>;
+    const pools = ["a", "b", "c"].map((name) => at(`services.db.endpoints.${name}.pool`) as string);
+    expect([pools.map((pool) => sizes[pool]), new Set(pools).size]).toEqual([[2, 5, 5], 2]);
+    expect(text).toContain("concurrency: 10000 # assumed");
+  });
+
+  it("finds two queues that two endpoints each share", async () => {
+    const [one, other] = [slots(2), slots(5)];
+    const { at } = await importedSpans(
+      endpoints(["a", one, 8], ["b", one, 8], ["c", other, 20], ["d", other, 20]),
+    );
+    expect(Object.values(at("services.db.pools") as Record<string, number>).sort((a, b) => a - b)).toEqual([
+      2, 5,
+    ]);
+  });
+
+  const endingLate = (isLate: (index: number) => boolean, ms: number): Span[] =>
+    fifo(1_500, 32).map((server, i) => ({
+      ...around(server),
+      children: [call("web", server, { children: [db(server.from, server.to + (isLate(i) ? ms : 0))] })],
+    }));
+
+  it.each([
+    ["a client span", () => endingLate((i) => i === 100, 3_600_000), "1 span of db"],
+    [
+      "no caller",
+      () => fifo(1_500, 32).map((one, i) => (i === 100 ? db(one.from, one.to + 30_000) : one)),
+      "omit 1 span",
+    ],
+  ])("discounts a wrong end time of a span with %s", async (_, spansOf, note) => {
+    const { text, notes, scenario } = await importedSpans(spansOf());
+    expect([text, notes]).toEqual([
+      expect.stringContaining("concurrency: 4 # measured"),
+      expect.stringContaining(note),
+    ]);
+    expect(capacityOf(scenario) / 40).toBeCloseTo(1, 1);
+  });
+
+  it("claims no bound and no service time if many spans end late", async () => {
+    const { text } = await importedSpans(endingLate((i) => i % 20 === 0, 2_000));
+    expect(text).toMatch(/db:\n *concurrency: \d+ # assumed: (?!.*lower bound)/);
+    expect(text).toMatch(/get: .*assumed.*long after the response/);
+  });
+
+  const pooled = (poolOf: (index: number) => ReturnType<typeof slots>, rate: number, replicas = 1): Span[] =>
+    traces(2_000, rate, (t, _, random) => {
+      const [work, side] = [workOf(random), Number(random() < 0.5)];
+      const from = poolOf(side)(t + 5, work) + 0.002;
+      const server = db(from + 1, from + work - 1.002, { service: replicas === 1 ? "xy"[side]! : "x" });
+      const instance = `${side % replicas}`;
+      return web(t, from + work, [call("web", server, { instance })], { instance });
+    });
+
+  it("tells a pool for two services from two pools", async () => {
+    const pools = [slots(4), slots(4), slots(4)];
+    const shared = await importedSpans(pooled(() => pools[2]!, 32));
+    expect(Object.values(shared.at("services.web.pools") as object)).toEqual([4]);
+    expect(capacityOf(shared.scenario) / 40).toBeCloseTo(1, 1);
+    const separate = await importedSpans(pooled((side) => pools[side]!, 64));
+    expect(separate.at("services.web.pools")).toEqual({ x: 4, y: 4 });
+  });
+
+  it("divides a pool among the replicas of a manifest if spans have no instance IDs", async () => {
+    const pool = slots(4);
+    const manifest =
+      "apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: web }\nspec: { replicas: 2 }\n";
+    const { text } = await imported([toOtlp(pooled(() => pool, 32)), manifest]);
+    expect(text).toMatch(/-shared: 2 # assumed/);
+  });
+
+  it("assumes the smallest pool of replicas that differ", async () => {
+    const pools = [slots(2), slots(4)];
+    const { text } = await importedSpans(pooled((side) => pools[side]!, 32, 2));
+    expect(text).toContain("x: 2 # assumed");
+  });
+
+  it("gives each group of clients the evidence for its own rate", async () => {
+    const { text } = await importedSpans(
+      traces(300, 10, (t, i) => db(t, t + 1, { service: i % 3 === 0 ? "a" : "b" })),
+    );
+    expect(text.match(/(?<=rate: .* measured: )\d+/g)).toEqual(["100", "200"]);
+  });
+});
+
+it("finds the deadline that cuts the attempts short", async () => {
+  const { text } = await importedSpans(
+    traces(400, 1, (t, i) => {
+      if (i % 20 > 0) return around(db(t + 6, t + 16));
+      const attempts = [0, 100, 200].map((ms) =>
+        call("web", db(t + ms + 1, t + ms + 400), { to: t + Math.min(250, ms + 100), error: "timeout" }),
+      );
+      return web(t, t + 250, attempts, { error: "" });
+    }),
+  );
+  expect(text).toMatch(
+    /timeout: 100ms # measured.*\n *deadline: 250ms # measured[^]*maxAttempts: 3 # lower bound/,
+  );
+});
+
 describe("replicas", () => {
+  /** Each request goes to the replica that `pick` returns for a uniform number. */
+  const balanced = (limits: readonly number[], rate: number, pick: (uniform: number) => number): Span[] => {
+    const queues = limits.map(slots);
+    return traces(2_000, rate, (t, _, random) => {
+      const [replica, work] = [pick(random()), workOf(random)];
+      return db(t, queues[replica]!(t, work) + work, { instance: `${replica}` });
+    });
+  };
+
+  it.each([[[2, 8]], [[2, 4, 4]]])("assumes the lowest of the limits %j", async (limits) => {
+    const { text, notes, scenario } = await importedSpans(
+      balanced(limits, 15 * limits.length, (uniform) => Math.floor(uniform * limits.length)),
+    );
+    expect([text, notes]).toEqual([
+      expect.stringMatching(/replicas: \d # measured.*\n *concurrency: 2 # assumed/),
+      expect.stringContaining("different limits"),
+    ]);
+    expect(capacityOf(scenario) / (20 * limits.length)).toBeCloseTo(1, 1);
+  });
+
+  it("assumes as many replicas as carry the load of a hot one", async () => {
+    const { text, notes, scenario } = await importedSpans(
+      balanced([2, 2, 2, 2], 30, (uniform) => Math.max(0, Math.floor(6 * uniform) - 2)),
+    );
+    expect([text, notes]).toEqual([
+      expect.stringContaining("replicas: 2 # assumed"),
+      expect.stringContaining("is uneven"),
+    ]);
+    expect(capacityOf(scenario) / 40).toBeCloseTo(1, 1);
+  });
+
+  it("does not count a standby that only answers health checks", async () => {
+    const probes = traces(90, 3, (t, i) => db(t, t + 0.5, { name: "health", instance: `${i % 3}` }), 2);
+    const { text } = await importedSpans([
+      ...fifo(900, 30).map((one) => ({ ...one, instance: "0" })),
+      ...probes,
+    ]);
+    expect(text).toContain("replicas: 1 # assumed");
+  });
+
   it("does not count the surge of a rollout", async () => {
     const { text } = await importedSpans(
       traces(1_000, 10, (t, i) => db(t, t + 500, { instance: `${i % 2} ${i > 450 + 100 * ((i >> 1) % 2)}` })),
