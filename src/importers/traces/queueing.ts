@@ -144,13 +144,14 @@ export function findServerLimit(service: Service, waits: CallWaits, toleranceUs:
     residualOf(parts) + Z * Z * Math.max(1, parts.length - others.length) < residualOf(others);
   // An endpoint that shares a queue can seem to have a smaller one of its own.
   const addPart = (parts: Part[], part: Part): void => {
-    for (const [at, other] of parts.entries()) {
-      const joined = withoutBypass(partOf([...other.requests, ...part.requests]));
-      if (!joined[0]!.limit.isReached || isBetter([other, part], joined)) continue;
-      parts.splice(at, 1, ...joined);
-      return;
-    }
-    parts.unshift(part);
+    const [best] = parts
+      .map((other, at) => {
+        const joined = withoutBypass(partOf([...other.requests, ...part.requests]));
+        return { at, joined, loss: residualOf(joined) - residualOf([other, part]) };
+      })
+      .sort((a, b) => a.loss - b.loss);
+    if (best !== undefined && best.loss <= Z * Z) parts.splice(best.at, 1, ...best.joined);
+    else parts.unshift(part);
   };
   let parts = withoutBypass(shared);
   if (service.endpoints.size > 1 && shared.limit.unaffected !== undefined) {
