@@ -111,7 +111,8 @@ export { scenarioFromData } from "./parse/parse-data.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
 export { varyScenario } from "./parse/vary-scenario.ts";
 export { formatPath, parsePath, startsWith, valueAtPath, withValueAt } from "./parse/source-location.ts";
-export { hasFailures, planFailures, withoutFailures } from "./compile/failures.ts";
+export { hasFailures } from "./topology/systems.ts";
+export { planFailures, withoutFailures } from "./compile/failures.ts";
 export { plannedFaults, type TimelineFault } from "./compile/plan.ts";
 export {
   createRun,
@@ -199,6 +200,7 @@ export {
   loadPrograms,
   loadProgramsOf,
   programs,
+  serviceSupport,
   setRegistry,
   toCustomProgram,
   withRegistry,

@@ -42,6 +42,22 @@ export let programs: LoadedPrograms = {};
 /** Undefined as long as only protocols have been loaded. */
 export let serviceSupport: typeof ServiceSupport | undefined;
 
+/** The settings that need `serviceSupport` even in a scenario without services. */
+const DEFERRED_SETTINGS = [
+  ["assumptions"],
+  ["cluster", "failures"],
+  ["cluster", "valueSize"],
+  ["modelCheck"],
+  ["nemesis"],
+  ["prices"],
+  ["study"],
+];
+
+/** Returns whether a scenario's unvalidated data has one of the `DEFERRED_SETTINGS`. */
+export function hasDeferredSettings(data: unknown): boolean {
+  return DEFERRED_SETTINGS.some((path) => valueAtPath(data, path) !== undefined);
+}
+
 /**
  * Loads entries of the active registry.
  *
@@ -76,7 +92,7 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
     ...systems.map((system) => valueAtPath(system, ["program"]) ?? DEFAULT_PROGRAM),
   ].filter((name) => typeof name === "string");
   const areKnown = names.length > 0 && names.every((name) => Object.hasOwn(active, name));
-  const implicit = systems.length > 0 ? [CONTROLLER_PROGRAM] : [];
+  const implicit = systems.length > 0 || hasDeferredSettings(data) ? [CONTROLLER_PROGRAM] : [];
   if (valueAtPath(data, ["controllers"]) !== undefined) implicit.push(RULE_PROGRAM);
   if (systems.some((system) => valueAtPath(system, ["shards"]) !== undefined)) implicit.push(ROUTER_PROGRAM);
   if (systems.some((system) => valueAtPath(system, ["replication"]) !== undefined))

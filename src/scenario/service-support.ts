@@ -1,4 +1,7 @@
-/** The parsing and validation that only services need. `loadPrograms` imports it on demand, with their programs. */
+/**
+ * The parsing and validation that only services and the `DEFERRED_SETTINGS` need. `loadPrograms` imports it on demand,
+ * with the programs of services.
+ */
 import { expandCompanions } from "./compile/companions.ts";
 import { linkSections } from "./compile/link.ts";
 import { expandReplicaSets } from "./compile/replica-sets.ts";
@@ -7,6 +10,14 @@ import { expandShardedNames, expandShards } from "./compile/shards.ts";
 import type { Diagnostic } from "./parse/diagnostic.ts";
 import type { Sections } from "./parse/parsed-sections.ts";
 
+export { billingOf } from "./compile/billing.ts";
+export { planFailures } from "./compile/failures.ts";
+export { planNemesis } from "./compile/nemesis.ts";
+export { pricesSchema } from "./schema/prices-schema.ts";
+export { statedSizesOf } from "./compile/message-sizes.ts";
+export { modelCheckSchemaFor } from "./schema/model-check-schema.ts";
+export { studySchema } from "./schema/study-schema.ts";
+export { assumedSettingsOf } from "./warnings/assumptions.ts";
 export { linkControllers } from "./compile/rules.ts";
 export { discoveryEdgesOf, registryUsersOf } from "./topology/discovery.ts";
 export { EndpointFeatures } from "./topology/endpoint-features.ts";

@@ -8,7 +8,7 @@ import {
   type SystemCall,
 } from "../runtime/index.ts";
 import {
-  assumedSettingsOf,
+  serviceSupport,
   calledReplicas,
   callsBetween,
   ruleTargetsOf,
@@ -131,7 +131,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     ...lessonVariantsOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
     assumptions: assumptionsOf(cluster),
-    ...(scenario.document.assumptions && { assumedSettings: assumedSettingsOf(scenario) }),
+    ...(scenario.document.assumptions && { assumedSettings: serviceSupport!.assumedSettingsOf(scenario) }),
     keyEvents: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.display.keyEvents ?? []))),
     keepRecords: sent.records,
     keepNotes: sent.notes,

@@ -5,8 +5,6 @@ import { clientPolicies } from "../../workloads/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
 import { callWindowsOf, samplingOf, trackedGaugesOf } from "./recording.ts";
 import { isEndpointCheck } from "../evaluate/checks.ts";
-import { billingOf } from "./billing.ts";
-import { statedSizesOf } from "./message-sizes.ts";
 import { networkOf } from "./network.ts";
 import { enabledFaults, planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
@@ -62,7 +60,7 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
     sampling: samplingOf(scenario),
     trackedGauges: trackedGaugesOf(scenario),
     callWindows: callWindowsOf(scenario),
-    billing: billingOf(scenario),
+    billing: serviceSupport?.billingOf(scenario),
   };
   return document.run.scheduling === "manual" ? withManualScheduling(spec) : spec;
 }
@@ -76,7 +74,7 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
   let id = 0;
   const spares = new Set(systems.flatMap(sparesOf));
   const firstIds = firstIdsOf(systems);
-  const sizesOf = statedSizesOf(systems, replicaOptions);
+  const sizesOf = serviceSupport?.statedSizesOf(systems, replicaOptions);
   return systems.flatMap((system) => {
     const { name: group, program, settings, replicas } = system;
     const { replicaSet, shardOf, isReserved } = settings;

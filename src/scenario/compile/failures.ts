@@ -2,17 +2,13 @@
 import { assert, withoutKeys } from "../../base/index.ts";
 import { RandomStreams, sampleUncappedUs, type RandomStream } from "../../kernel/index.ts";
 import type { PlannedFault } from "../../runtime/index.ts";
-import type { System } from "../topology/systems.ts";
+import { hasFailures, type System } from "../topology/systems.ts";
 
 /** The maximum number of failures in a typical run. */
 export const MAX_FAILURES = 10_000;
 
 /** Leaves a margin for other seeds, and fits into the fault schedule together with the faults of a nemesis. */
 const HARD_FAILURE_LIMIT = 12_500;
-
-export function hasFailures({ settings }: System): boolean {
-  return settings.failures !== undefined;
-}
 
 /** Returns the crashes of all nodes in time order. Each node uses the random stream `failures:NODE`. */
 export function planFailures(systems: readonly System[], untilUs: number, seed: string): PlannedFault[] {

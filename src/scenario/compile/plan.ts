@@ -1,10 +1,9 @@
 import { describeFault, type PlannedFault } from "../../runtime/index.ts";
 import { RandomStreams } from "../../kernel/index.ts";
-import { hasFailures, planFailures } from "./failures.ts";
+import { serviceSupport } from "../programs.ts";
 import { planFaults, type PlannedEntry } from "./fault-plan.ts";
-import { planNemesis } from "./nemesis.ts";
 import type { Scenario } from "../scenario.ts";
-import { initialReplicasOf, isController, sparesOf, systemsOf } from "../topology/systems.ts";
+import { hasFailures, initialReplicasOf, isController, sparesOf, systemsOf } from "../topology/systems.ts";
 import { formatFlowYaml } from "../edit/flow-text.ts";
 import { withoutKeys } from "../../base/index.ts";
 
@@ -34,8 +33,8 @@ export function planOf({ document, untilUs }: Scenario, seed: string): Plan {
     drawn: [
       ...(nemesis === undefined
         ? []
-        : planNemesis(nemesis, nemesisTargetsOf(document), untilUs, streams!.get("nemesis"))),
-      ...(systems.some(hasFailures) ? planFailures(systems, untilUs, seed) : []),
+        : serviceSupport!.planNemesis(nemesis, nemesisTargetsOf(document), untilUs, streams!.get("nemesis"))),
+      ...(systems.some(hasFailures) ? serviceSupport!.planFailures(systems, untilUs, seed) : []),
     ],
   };
 }

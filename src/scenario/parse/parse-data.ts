@@ -6,7 +6,7 @@ import { expandRegions } from "../compile/regions.ts";
 import { parseRestartSettings } from "../compile/restart-settings.ts";
 import { workloadOf } from "../compile/workload.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
-import { serviceSupport } from "../programs.ts";
+import { hasDeferredSettings, serviceSupport } from "../programs.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import { defaultAt } from "../schema/json-schema.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
@@ -58,7 +58,7 @@ export function buildScenario(
   parseSection: SectionParser = (_, schema, data) => schema.safeParse(data),
 ): Validated {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
-  const linked = serviceSupport?.expandAndLink(written, yaml.data) ?? withoutServices(written);
+  const linked = serviceSupport?.expandAndLink(written, yaml.data) ?? withoutServices(written, yaml.data);
   // Without the nodes of a replica set, every reference to its versions and zones would be a further error.
   const systems = Object.values<ClusterSettings>(linked.values.services ?? {});
   if (systems.some(({ managedBy, replicaSet }) => managedBy !== undefined && replicaSet === undefined))
@@ -78,16 +78,20 @@ export function buildScenario(
 }
 
 /**
- * Returns the sections unchanged, with an error if they have services or name an endpoint. The web app then loads the
+ * Returns the sections unchanged, with an error if they need `serviceSupport`. The web app then loads the
  * remaining programs, and tries again.
  */
-function withoutServices(values: Sections): {
+function withoutServices(
+  values: Sections,
+  data: unknown,
+): {
   readonly values: Sections;
   readonly problems: readonly Diagnostic[];
 } {
   const { mix = {}, script = [] } = (values.workload ?? {}) as { mix?: object; script?: readonly object[] };
   const isPlain =
     values.services === undefined &&
+    !hasDeferredSettings(data) &&
     (values.workload === undefined ||
       workloadOf(values.workload).name !== "key-value" ||
       (Object.keys(mix).every((key) => KEY_VALUE_OPERATIONS.includes(key)) &&

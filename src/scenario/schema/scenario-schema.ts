@@ -18,10 +18,8 @@ import {
 import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, workloads } from "../../workloads/index.ts";
 import { CONTROLLER_PROGRAM, RULE_PROGRAM, type ruleSchema } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
-import { modelCheckSchemaFor } from "./model-check-schema.ts";
-import { studySchema } from "./study-schema.ts";
 import { drift, faultSchemasFor, nemesisSchema } from "./fault-schema.ts";
-import { programs } from "../programs.ts";
+import { programs, serviceSupport } from "../programs.ts";
 import { DEFAULT_PROGRAM, ROUTER_PROGRAM } from "../../services/index.ts";
 
 /** The maximum number of replicas, and of client nodes. Both together must fit the kernel's 16-bit node IDs. */
@@ -183,22 +181,6 @@ const network = z.strictObject({
     .default([])
     .describe("Overrides for specific links. Later entries take precedence."),
 });
-
-const amount = z.number().min(0);
-const price = z.union([amount, z.record(name, amount)]);
-
-const prices = z
-  .strictObject({
-    replicaHour: price.describe("Price of one replica for one hour."),
-    millionRequests: price.describe("Price of a million requests that a system receives."),
-    storageGBMonth: price.describe("Price of one GB of `disk.size` for one month."),
-    crossZoneGB: price.describe("Price of one GB that is sent from one zone to another."),
-    crossRegionGB: price.describe(
-      "Price of one GB that is sent from one region to another. Default: `crossZoneGB`.",
-    ),
-  })
-  .partial()
-  .refine((all) => Object.keys(all).length > 0, "at least one price is required");
 
 const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
@@ -390,8 +372,12 @@ function rulesSchemaFor({ programs: known, ruleStep }: Registries) {
         `a scenario can have at most ${MAX_RULES} rules`,
       );
   };
-  // The web app loads the remaining programs after a failure, and then tries again.
-  return rule === undefined ? (z.never() as unknown as ReturnType<typeof rules>) : rules(rule);
+  return onceLoaded(rule && rules(rule));
+}
+
+/** Rejects every value until a schema has been loaded. The web app then loads the remaining programs, and tries again. */
+function onceLoaded<Schema extends z.ZodType>(schema: Schema | undefined): Schema {
+  return schema ?? (z.never() as unknown as Schema);
 }
 
 function clusterSchemaFor(known: Registries) {
@@ -679,13 +665,13 @@ const sectionsFor = (known: Registries) => ({
     .describe(
       "Named rules that observe the run and act on it, such as a watchdog or a runbook. Each runs on its own node.",
     ),
-  prices: prices
+  prices: onceLoaded(serviceSupport?.pricesSchema)
     .optional()
     .describe(
       "Prices for the [cost metrics](cost.md), in any one currency. Each is a number, or a map by system name in which `default` applies to the other systems. They do not affect a run.",
     ),
   nemesis: nemesisSchema.optional().describe("Additional random faults, generated from the seed."),
-  modelCheck: modelCheckSchemaFor(known.workloads)
+  modelCheck: onceLoaded(serviceSupport?.modelCheckSchemaFor(known.workloads))
     .optional()
     .describe("Bounds and properties for `lightcone model-check`. They do not affect a run."),
   run: run.describe("Duration and limits of the run."),
@@ -715,7 +701,7 @@ const sectionsFor = (known: Registries) => ({
     .array(z.string())
     .default([])
     .describe("Metrics to report, such as `latency p99` or `latency p99 of c1 from 2s to 6s`."),
-  study: studySchema
+  study: onceLoaded(serviceSupport?.studySchema)
     .optional()
     .describe(
       "Designs and requirements for `lightcone study`. They do not affect a run. See [Studies](studies.md).",

@@ -297,3 +297,8 @@ export function unsupportedBy({ program, settings }: System): {
 export function supportedWorkloads({ server }: Program, options: unknown): readonly string[] {
   return server?.workloads?.(options) ?? ["key-value", "write-then-read"];
 }
+
+/** Returns whether the nodes of a system fail at random. */
+export function hasFailures({ settings }: System): boolean {
+  return settings.failures !== undefined;
+}
