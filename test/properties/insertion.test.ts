@@ -74,7 +74,8 @@ function withFaults(data: Generated, untilMs: number): Generated {
   const faults = Array.from({ length: random.between(0, 2) }, (): Data => {
     const system = random.pick(systems);
     const length = Number(nodeCount(data.services[system]!) ?? 1);
-    const nodes = Array.from({ length }, (_, index) => `${system}${index + 1}`);
+    const prefix = "shards" in data.services[system]! ? `${system}-a` : system;
+    const nodes = Array.from({ length }, (_, index) => `${prefix}${index + 1}`);
     const node = length > 1 ? random.pick(nodes) : system;
     const partition =
       length > 1 && random.chance(0.5)

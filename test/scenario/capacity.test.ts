@@ -466,7 +466,7 @@ it("states that it omits bursts, hedges and competition between closed loops", (
     estimateOf(`api: { serviceTime: 10ms${api} }`, clients).omitted;
   const steady = "u: { calls: api, rate: 10/s }";
   expect(omittedOf(", rateLimit: { rate: 200/s, burst: 1 }", steady)).toEqual([
-    expect.stringContaining("rejects short bursts"),
+    expect.stringContaining("rejection of short bursts"),
   ]);
   expect(omittedOf(", rateLimit: { rate: 200/s, burst: 200 }", steady)).toEqual([]);
   expect(omittedOf("", "u: { calls: api, rate: 10/s, policy: { hedging: { delay: 5ms } } }")).toEqual([

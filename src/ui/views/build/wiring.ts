@@ -206,7 +206,7 @@ export function removeComponent(data: Data, name: string, warn?: Warn): Data | s
 
 /** Top-level scenario sections, other than `clients` and `services`, that can refer to a component by name. */
 const REFERENCING_SECTIONS =
-  "faults controllers nemesis network metrics checks claims params pair view".split(" ");
+  "faults controllers nemesis network metrics checks claims params pair view prices study".split(" ");
 /** Settings of a component, other than its calls, that can refer to a component or its nodes. */
 const REFERENCING_SETTINGS =
   "routes options nodeOptions initiallyDown clocks discovery records target overrides script lease hosts".split(
@@ -250,7 +250,7 @@ function rewire(data: Data, caller: Component, from: string, to: string | undefi
 }
 
 /** Keys that hold free text or a keyword, which a rename must not change. */
-const UNRENAMED_KEYS = ["description", "label", "title", "kind", "program"];
+const UNRENAMED_KEYS = ["description", "question", "decision", "label", "title", "kind", "program"];
 
 /** A word that may be a name. Within a dotted path, only the keys of these maps are names. */
 const WORD = /(?<![\w-]|(?<!services|clients|policies|nodeOptions)\.)\w+(?:-\w+)*/g;
@@ -282,7 +282,9 @@ function replaceName(data: Data, root: unknown, name: string, next: string): unk
           ? part.map(visitRoute)
           : (key === "trace" || key === "records") && isRecord(part)
             ? renameKeys(part)
-            : visit(part),
+            : key === "prices"
+              ? mapValues(part, (price) => (isRecord(price) ? renameKeys(price) : price))
+              : visit(part),
     ]);
     return Object.fromEntries(entries);
   };
