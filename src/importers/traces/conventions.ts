@@ -61,6 +61,12 @@ export function operationOf({ name, attributes }: RawSpan): string {
   return name;
 }
 
+/** Returns whether an operation only reads, if it starts with an HTTP method or a database command that tells. */
+export function isRead([first = ""]: readonly string[]): boolean | undefined {
+  if (/^(?:GET|HEAD|SELECT|MGET)$/i.test(first)) return true;
+  return /^(?:POST|PUT|PATCH|DELETE)$/i.test(first) ? false : undefined;
+}
+
 /** Returns whether the name of a span's operation is a URL's path, in which any segment can be an ID. */
 export const isPath = ({ attributes }: RawSpan, operation: string): boolean =>
   operation.includes("/") && !attributes.get("http.route");

@@ -10,6 +10,7 @@ import {
   pluralize,
   sum,
 } from "../../base/index.ts";
+import { isRead } from "./conventions.ts";
 import { formatMeasured } from "./distribution.ts";
 import { inferLoad, type Load } from "./load.ts";
 import { Namespace } from "./names.ts";
@@ -123,6 +124,17 @@ function isClient(service: Service): boolean {
 /** Returns whether an endpoint waits for a slot only in the scenario, so that its latencies are not comparable. */
 const bypassesSlots = ({ bypassing, isLock }: ServerLimit, endpoint: Endpoint): boolean =>
   isLock !== true && bypassing?.has(endpoint) === true;
+
+/**
+ * Returns the `readOnly` setting of an endpoint, unless the default is right: an endpoint is a read if it makes calls
+ * and all of them are reads. Only reads can be cached.
+ */
+function readOnlyOf({ words, requests }: Endpoint): boolean | undefined {
+  const calls = callsOf(requests);
+  if (calls.length === 0) return isRead(words) === true ? true : undefined;
+  const onlyReads = calls.every((call) => isSynchronous(call) && isRead(call.endpoint.words) !== false);
+  return isRead(words) === false && onlyReads ? false : undefined;
+}
 
 class ModelBuilder {
   readonly #graph: CallGraph;
@@ -432,7 +444,9 @@ class ModelBuilder {
         { ...context, held: isLock ? { pool: pool! } : undefined },
       );
       const body = pool === undefined || isLock ? steps : [{ pool, steps }];
-      const value = body.length === 1 && typeof body[0] !== "string" ? body[0] : body;
+      const readOnly = readOnlyOf(endpoint);
+      const single = body.length === 1 && typeof body[0] !== "string" ? body[0] : undefined;
+      const value = readOnly === undefined ? (single ?? body) : { readOnly, ...(single ?? { steps: body }) };
       const noted = [
         ...(hasRisingErrors ? [RISING_ERRORS] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),

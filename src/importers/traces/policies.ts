@@ -339,6 +339,14 @@ function retryOf(
     if (failed.length > exhausted.length)
       retry.set("retryOn", measured(FAILURES[outcome], "other failures were not retried"));
   }
+  const unretried = exhausted.filter((chain) => chain.length === 1 && chain[0]!.outcome === "error").length;
+  if (unretried >= MIN_OWN_FAILURES)
+    retry.set("retryOn", {
+      value: findingOf(retry, "retryOn")?.value ?? [...FAILURES.error, ...FAILURES.timeout],
+      basis: "assumed",
+      detail: `${unretried} of ${chains.length} failed calls were not retried, as with a retry budget or a list of status codes`,
+      alternative: FAILURES.timeout,
+    });
   return retry;
 }
 

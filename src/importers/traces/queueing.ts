@@ -233,7 +233,12 @@ function fitPart(requests: readonly Request[], waits: CallWaits, toleranceUs: nu
       (request, waitUs) => (request.queuedUs = waitUs),
       toleranceUs,
     );
-    return { requests, limit, queuedUs: Float64Array.from(requests, (request) => request.queuedUs) };
+    const queuedUs = new Float64Array(requests.length);
+    return {
+      requests,
+      limit,
+      queuedUs: limit.isReached ? queuedUs.map((_, at) => requests[at]!.queuedUs) : queuedUs,
+    };
   };
   const slots = heldUntil(({ endUs }) => endUs);
   const { isReached, hasContention, residual } = slots.limit;

@@ -1,4 +1,5 @@
 /** Writes an imported system as a scenario, with a comment on the basis of each setting. */
+import { isRecord } from "../../base/index.ts";
 import { formatFlowYaml } from "../../scenario/index.ts";
 import type { ImportedSystem } from "./import-traces.ts";
 import { assumptionsOf } from "./review.ts";
@@ -51,9 +52,20 @@ function linesOf(findings: Findings, indent: string): string[] {
     const head = `${indent}${formatFlowYaml(key)}:`;
     if (one instanceof Map) return [head, ...linesOf(one, `${indent}  `)];
     const inline = formatFlowYaml(one.value);
-    if (!Array.isArray(one.value) || inline.length <= MAX_INLINE_LENGTH)
+    const { steps, ...modifiers } = isRecord(one.value) ? one.value : {};
+    const list = steps ?? one.value;
+    if (!Array.isArray(list) || inline.length <= MAX_INLINE_LENGTH)
       return `${head} ${inline}${commentOf(one)}`;
-    return [head + commentOf(one), ...one.value.map((item) => `${indent}  - ${formatFlowYaml(item)}`)];
+    const items = list.map((item) => `- ${formatFlowYaml(item)}`);
+    const lines =
+      steps === undefined
+        ? items
+        : [
+            ...Object.entries(modifiers).map(([name, value]) => `${name}: ${formatFlowYaml(value)}`),
+            "steps:",
+            ...items.map((item) => `  ${item}`),
+          ];
+    return [head + commentOf(one), ...lines.map((line) => `${indent}  ${line}`)];
   });
 }
 

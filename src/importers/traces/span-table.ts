@@ -237,7 +237,10 @@ export async function decodeText(
   onText: (text: string) => void,
 ): Promise<boolean> {
   const decoder = new TextDecoder();
-  const deliver = (bytes: Uint8Array): void => onText(decoder.decode(bytes, { stream: true }));
+  // Streaming is much slower, and is needed only if a piece can end within a character.
+  const deliver = (bytes: Uint8Array): void => {
+    if (bytes.length > 0) onText(decoder.decode(bytes, { stream: bytes.at(-1)! >= 0x80 }));
+  };
   const inflated: Uint8Array[] = [];
   const gunzip = new Gunzip((bytes) => void inflated.push(bytes));
   const inflate = (bytes: Uint8Array, isLast: boolean): boolean => {

@@ -77,6 +77,9 @@ const MAX_DRIFT = 0.3;
 const DRIFT =
   "consecutive requests are slow together, so a service time includes waits, as for a lock, or a slow period";
 
+const QUORUM =
+  "requests succeed before all of their calls have ended, as with a quorum or hedging, and wait for them only in the scenario";
+
 /** The time at which the caller continues. It does not wait for an asynchronous call. */
 const doneAt = (call: Request): number =>
   call.topic === undefined
@@ -210,6 +213,11 @@ class StepBuilder {
       return Math.max(0, request.endUs - this.#measure(stages, grouped[at]!, fromUs));
     });
     this.#findDependencies(groups, stages, grouped);
+    const isUnawaited = ({ topic, sentUs, receivedUs, caller }: Request): boolean =>
+      topic === undefined &&
+      receivedUs - caller!.endUs > this.#context.toleranceUs + (receivedUs - sentUs) / 10;
+    const early = this.#samples.filter(({ calls }) => calls.length > 1 && calls.some(isUnawaited));
+    if (early.length > MIN_OVERLAP * this.#samples.length) this.caveats.add(QUORUM);
     const stepsOf = (): Step[] => [...this.#stepsOf(stages, true), ...this.#work(tailsUs, 1, true)];
     const steps = stepsOf();
     const leftoverUs = this.#leftoverUs;

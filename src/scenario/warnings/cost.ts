@@ -25,7 +25,7 @@ export function costWarnings(topology: Topology): string[] {
   ];
 }
 
-function replicaWarnings({ replicaHour }: Prices, { systems }: Topology): string[] {
+function replicaWarnings({ replicaHour }: Prices, { systems, scenario }: Topology): string[] {
   if (replicaHour === undefined) return [];
   const machines = systems.filter(isMachine);
   const priceFor = (system: System): number | undefined => priceOf(replicaHour, ownerOf(system, systems));
@@ -34,7 +34,15 @@ function replicaWarnings({ replicaHour }: Prices, { systems }: Topology): string
     (system) =>
       (priceFor(system) ?? 0) > 0 && valueAtPath(system.settings.options, ["coldStart"]) !== undefined,
   );
+  const withSpares = machines.filter(
+    (system) =>
+      system.program.replication?.roles?.every((role) => role === "primary" || role === "spare") === true &&
+      system.replicas.length > 1 &&
+      valueAtPath(scenario.written, [...system.path, "nodes"]) === undefined,
+  );
   return [
+    withSpares.length > 0 &&
+      `\`prices\`: ${namesOf(withSpares, systems)} has ${withSpares[0]!.replicas.length} nodes by default. All are billed, although only the first stores data. Set \`nodes: 1\`.`,
     unpriced.length > 0 &&
       `\`prices.replicaHour\` has no entry for ${namesOf(unpriced, systems)}, so those replicas cost nothing. Add entries or \`default\`.`,
     scaledToZero.length > 0 &&

@@ -88,6 +88,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
     ...topology.systems.flatMap((system) => [
       ...deduplicationWarnings(system, flows.get(system)!, topology),
       ...placementWarnings(system, flows.get(system)!, topology),
+      ...unreadCacheWarnings(system, flows.get(system)!, topology),
       ...adaptiveLifoWarnings(system, topology),
       ...unusableConcurrencyWarnings(system, topology, warnings),
     ]),
@@ -465,6 +466,19 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       !flows.some(({ contextFields }) => contextFields.has("cancellation")) &&
       "no cancellation arrives. A caller's `policy` needs `propagateCancellation: true` and a timeout or hedging, and any service in between needs `cancellable: true`",
   };
+}
+
+/** Warns about a cache in front of endpoints of which none counts as a read. */
+function unreadCacheWarnings(system: System, flows: readonly Flow[], topology: Topology): string[] {
+  const isUnread = flows.length > 0 && flows.every(({ kind }) => kind === "writes");
+  if (system.program.forwarding?.cacheTtlUs === undefined || !isUnread) return [];
+  return new EndpointGraph(topology.systems)
+    .servicesBehind(system)
+    .slice(0, 1)
+    .map(
+      ({ name }) =>
+        `"${system.name}" caches nothing, because no reads arrive. An endpoint of "${name}" that calls no store is a read only with \`readOnly: true\`.`,
+    );
 }
 
 /** Warns if compare-and-set operations arrive at a system that deduplicates only plain writes. */

@@ -77,7 +77,7 @@ describe("steps", () => {
       { call: "a", optional: true },
       { call: "b", probability: "25%" },
     ]);
-    expect(at("services.a.endpoints.get")).toEqual({ serviceTime: "8ms", errorRate: "10%" });
+    expect(at("services.a.endpoints.get")).toEqual({ readOnly: true, serviceTime: "8ms", errorRate: "10%" });
   });
 
   it("does not take starts that are rounded to milliseconds for parallel calls", async () => {

@@ -450,6 +450,55 @@ describe("steps", () => {
     expect(text).toMatch(new RegExp(`home:.*# ${basis}`));
   });
 
+  it.each([
+    ["assumed", 11],
+    ["measured", 31],
+  ])(
+    "marks as %s a request that ends at %d ms, with parallel calls of 10, 10 and 30 ms",
+    async (basis, ms) => {
+      const { text } = await importedSpans(
+        traces(300, 0.2, (t, i) =>
+          web(
+            t,
+            t + ms,
+            ["a", "b", "c"].map((name, k) => to(name, t, k === i % 3 ? { to: t + 29 } : {})),
+          ),
+        ),
+      );
+      expect(text).toMatch(new RegExp(`home:.*# ${basis}`));
+      expect(text.includes("as with a quorum")).toBe(basis === "assumed");
+    },
+  );
+
+  it("does not measure `retryOn` if only some errors are retried", async () => {
+    const { text } = await importedSpans(
+      traces(600, 0.2, (t, i) => {
+        const failed = (k: number): Span => to("db", t + 20 * k, { error: "" });
+        if (i % 60 === 0) return web(t, t + 10, [failed(0)], { error: "" });
+        if (i % 20 === 1) return web(t, t + 30, [failed(0), failed(1)], { error: "" });
+        return web(t, t + 10, [to("db", t)]);
+      }),
+    );
+    expect(text).toMatch(/maxAttempts: 2 # measured/);
+    expect(text).toMatch(/retryOn: .* # assumed: 10 of 40 failed calls were not retried/);
+  });
+
+  it("marks reads and writes by their HTTP method, so that a cache stores only reads", async () => {
+    const { at } = await importedSpans(
+      traces(200, 0.2, (t, i) =>
+        web(t, t + 10, [to("db", t, { name: i % 3 === 2 ? "POST /item" : "GET /item" })], {
+          name: ["GET /page", "POST /check", "POST /order"][i % 3]!,
+        }),
+      ),
+    );
+    const readOnlyOf = (path: string): unknown => at(`services.${path.replace(".", ".endpoints.")}.readOnly`);
+    expect(["db.get-item", "db.post-item", "web.post-check"].map(readOnlyOf)).toEqual([
+      true,
+      undefined,
+      false,
+    ]);
+  });
+
   it("gives a call its own policy if other calls to the service wait longer and are retried", async () => {
     const { at } = await importedSpans(
       traces(400, 0.2, (t, i) => {

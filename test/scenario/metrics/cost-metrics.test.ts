@@ -240,6 +240,7 @@ it("is rejected in a scaled run", () => {
 const ZONAL = "replicas: 2, zones: [a, b]";
 it.each([
   ["replicaHour: { s: 1 }", "s: { calls: [w] }, w: {}", 'no entry for "w"'],
+  ["replicaHour: 1", "s: { program: single-node }", '"s" has 3 nodes by default. All are billed'],
   ["replicaHour: 1", "s: { coldStart: 1s }", "serverless"],
   ["replicaHour: 1", "s: { requestSize: 1kB }", "`services.s.requestSize` has no effect"],
   ["replicaHour: 1", "s: { disk: { size: 1GB } }", "`services.s.disk.size` has no effect"],

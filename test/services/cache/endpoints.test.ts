@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { warningsOf } from "../../../src/scenario/index.ts";
+import { open } from "../../scenario/open.ts";
 import { collectResponses, metricsOf, outcomesOf, runOf, script } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";
 
@@ -22,6 +24,20 @@ describe("a cache in front of endpoints", () => {
       10, 30, 0, 0,
     ]);
   });
+
+  it.each([false, true])(
+    "warns that it caches nothing only if no endpoint is a read (readOnly: %s)",
+    (readOnly) => {
+      const scenario = open(`lightcone: 2
+title: A cache in front of work
+services:
+  s: { program: cache, calls: shop }
+  shop: { endpoints: { page: { serviceTime: 10ms${readOnly ? ", readOnly: true" : ""} } } }
+clients: { users: { calls: s.page, rate: 10/s } }
+run: { until: 1s }`);
+      expect(warningsOf(scenario).join().includes('"s" caches nothing')).toBe(!readOnly);
+    },
+  );
 
   it("invalidates all entries of the written key, and no others", () => {
     const reads = ["call: price", "call: page", "call: price, key: y"];
