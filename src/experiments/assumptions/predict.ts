@@ -133,8 +133,10 @@ function predict(
   };
   let [low, high] = [MIN_STEP - 1, MAX_STEP + 1];
   if (expectedStep !== undefined) {
-    if (!recovers(expectedStep - 1)) high = expectedStep - 1;
-    else if (recovers(expectedStep + 2)) low = expectedStep + 2;
+    // Near the threshold, a lower load can fail where a higher one recovers. So two adjacent steps must disagree with
+    // the similar variant, and a variant whose runs are the same as its runs always keeps the step.
+    if (!recovers(expectedStep - 1) && !recovers(expectedStep)) high = expectedStep - 1;
+    else if (recovers(expectedStep + 2) && recovers(expectedStep + 1)) low = expectedStep + 2;
     else [low, high] = [expectedStep, expectedStep + 1];
   }
   while (high - low > 1) {

@@ -153,6 +153,11 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
     ];
     return [
       `As imported, ${describe(assumed)}.`,
+      ...(knowsRecovery && loadFactorOf(assumed.step! + MIN_STEPS) <= 1
+        ? [
+            `The recorded load of ${this.#formatLoad(1)} is above that threshold, so a short stall can cause a lasting outage.`,
+          ]
+        : []),
       ...(ranges.length === 0 ? [] : [`Other values that the evidence allows give ${ranges.join(" and ")}.`]),
       scope,
     ];

@@ -1,4 +1,4 @@
-/** Finds clocks that were set back during a recording, which makes requests seem to overlap that did not. */
+/** Finds clocks that were set back during a recording, so that requests from different times appear to overlap. */
 import { groupBy } from "../../base/index.ts";
 import { requestsOf, type Request, type Service } from "./requests.ts";
 

@@ -6,7 +6,15 @@
  * makes no request act before it begins, and it leaves the least variance when the waits are subtracted. The same
  * holds for a LIFO queue, in which each end gives a slot to the latest arrival that waits.
  */
-import { addValue, createMoments, popFromHeap, pushOnHeap, sum, type Moments } from "../../base/index.ts";
+import {
+  addValue,
+  countLeading,
+  createMoments,
+  popFromHeap,
+  pushOnHeap,
+  sum,
+  type Moments,
+} from "../../base/index.ts";
 
 /** The requests at one replica or pool, as columns in order of arrival. */
 export interface Visits {
@@ -217,13 +225,8 @@ export function driftOf(
 }
 
 /** Returns the least whole number from `low` to `high` that passes a test, which `high` and all above the result pass. */
-export function leastPassing(low: number, high: number, passes: (value: number) => boolean): number {
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (passes(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+function leastPassing(low: number, high: number, passes: (value: number) => boolean): number {
+  return low + countLeading(high - low, (index) => !passes(low + index));
 }
 
 /**
@@ -293,7 +296,7 @@ function fitLimit(replicas: readonly Visits[], peak: number, isLifo: boolean, to
   const waitsOf = isLifo ? lifoWaitsOf : fifoWaitsOf;
   const fits = new Map<number, Fit>();
   const fit = (limit: number): Fit => {
-    // No visit waits from the peak on.
+    // With more slots than the peak overlap, no visit waits, so all such limits have the same fit.
     const slots = Math.min(limit, peak + 1);
     if (!fits.has(slots))
       fits.set(

@@ -47,7 +47,8 @@ export function outcomeOf({ attributes, error, kind }: RawSpan): Outcome {
   return isCaller && isTimeout ? "timeout" : "error";
 }
 
-const SQL = /^(?:select|insert|update|delete|with|merge|call)\s/i;
+/** Matches a statement, but not `DELETE /cart` or `Update cart`. */
+const SQL = /^(?:select\s|(?:insert|update|delete|with|merge)\s(?!\/).*\b(?:from|into|set)\s|call\s.*\()/is;
 
 /** Returns the name of a span's operation, which may still contain IDs. */
 export function operationOf({ name, attributes }: RawSpan): string {
@@ -56,7 +57,10 @@ export function operationOf({ name, attributes }: RawSpan): string {
   const rpcMethod = attributes.get("rpc.method") ?? /^\/?\w+(?:\.\w+)+\/(\w+)$/.exec(name)?.[1];
   if (rpcMethod !== undefined) return rpcMethod.slice(rpcMethod.lastIndexOf("/") + 1);
   // The name of a database span can be the whole statement.
-  if (SQL.test(name) || firstOf(attributes, "db.system.name", "db.system") !== undefined)
+  if (
+    SQL.test(name.slice(0, MAX_NAME_LENGTH)) ||
+    firstOf(attributes, "db.system.name", "db.system") !== undefined
+  )
     return firstOf(attributes, "db.operation.name", "db.operation") ?? name.split(/\s/, 1)[0]!;
   return name;
 }
@@ -75,6 +79,7 @@ const MAX_NAME_LENGTH = 200;
 const MAX_WORDS = 6;
 /** A number, a word with several digits or a long one with any, an e-mail address, or escaped or quoted text. */
 const ID = /^\d+$|\d.*\d.*\d|^(?=.{12})(?=.*\d\D+\d)|^[\da-f]{12,}$|[@%='"]/i;
+const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
 /** A segment of a path that is long and has both cases, as a key or a token does. */
 const TOKEN = /^(?=.*[a-z])(?=.*[A-Z]{3}|.*_.*[A-Z]|.*[A-Z].*\d).{16}/;
 
@@ -107,15 +112,19 @@ export function peerOf({ attributes, kind }: RawSpan): string {
       firstOf(attributes, "peer.service", "service.peer.name", "db.system.name", "db.system", "db.type") ?? ""
     );
   if (kind !== "producer" && kind !== "consumer") return "";
-  return (
-    firstOf(
-      attributes,
-      "messaging.destination.name",
-      "messaging.destination",
-      "message_bus.destination",
-      "kafka.topic",
-    ) ?? ""
+  const topic = firstOf(
+    attributes,
+    "messaging.destination.name",
+    "messaging.destination",
+    "message_bus.destination",
+    "kafka.topic",
   );
+  // A reply queue can be named after a user or a session.
+  return (topic ?? "")
+    .slice(0, MAX_NAME_LENGTH)
+    .replace(/^([^.:/@]*[.:/])?.*@.*/s, `$1${ID_PLACEHOLDER}`)
+    .replaceAll(UUID, ID_PLACEHOLDER)
+    .replaceAll(/[^.:/_-]+/g, (word) => (ID.test(word) || TOKEN.test(word) ? ID_PLACEHOLDER : word));
 }
 
 /** Returns the fraction of traces that were recorded, if a span states it, as the root spans of Jaeger's clients do. */

@@ -34,6 +34,7 @@ export function fitDistribution(samplesUs: readonly number[], censoredUs: readon
     });
   const sigma = Number(lognormalOf(sorted, sorted.length).sigma.toFixed(2));
   const medianUs = meanUs / Math.exp((sigma * sigma) / 2);
+  if (gapsOf(sorted, meanUs).length > 0) return formatPercentiles(sorted, meanUs);
   const variation = standardDeviation(sorted) / meanUs;
   if (Math.abs(variation - 1) < 0.15 && fits((probability) => -meanUs * Math.log(1 - probability)))
     return `exponential(${formatMeasured(meanUs)})`;
@@ -81,11 +82,36 @@ function withTail(sorted: number[], censoredUs: readonly number[]): number[] {
   return [...sorted, ...tail].sort((a, b) => a - b);
 }
 
+type Point = readonly [rank: number, us: number];
+
+/** The width of a gap between two modes, in percentile ranks. */
+const GAP_RANKS = 0.2;
+
+/** Returns the percentiles on both sides of each wide gap between samples, such as that between cache hits and misses. */
+function gapsOf(sorted: readonly number[], meanUs: number): Point[] {
+  const margin = Math.max(5, Math.ceil(0.01 * sorted.length));
+  const points: Point[] = [];
+  for (let at = margin; at <= sorted.length - margin; at++) {
+    const [belowUs, aboveUs] = [sorted[at - 1]!, sorted[at]!];
+    const spreadUs = sorted[at + margin - 1]! - sorted[at - margin]!;
+    if (aboveUs - belowUs < Math.max(meanUs / 4, 0.75 * spreadUs)) continue;
+    const rankAt = (offset: number): number => Number(((100 * at) / sorted.length + offset).toFixed(1));
+    points.push([rankAt(-GAP_RANKS / 2), belowUs], [rankAt(GAP_RANKS / 2), aboveUs]);
+  }
+  return points;
+}
+
 function formatPercentiles(sorted: readonly number[], meanUs: number): string {
-  const ranks = PERCENTILES.filter(
+  const gaps = gapsOf(sorted, meanUs);
+  const known = PERCENTILES.filter(
     (rank) => rank === 100 || (100 - rank) * sorted.length >= 500 || rank % 50 === 0,
-  );
-  const values = ranks.map((rank) => percentile(sorted, rank / 100));
+  )
+    .filter((rank) => gaps.every(([other]) => Math.abs(rank - other) > GAP_RANKS))
+    .map((rank): Point => [rank, percentile(sorted, rank / 100)])
+    .concat(gaps)
+    .sort(([a], [b]) => a - b);
+  const ranks = known.map(([rank]) => rank);
+  const values = known.map(([, us]) => us).sort((a, b) => a - b);
   // One outlier would stretch the whole last segment, so its end is set to give that segment its measured mean.
   const top = sorted.slice(Math.floor((ranks.at(-2)! / 100) * sorted.length));
   values[values.length - 1] = Math.max(values.at(-2)!, 2 * mean(top) - values.at(-2)!);

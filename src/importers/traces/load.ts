@@ -26,6 +26,8 @@ export interface Load {
   readonly weightOf: (entry: Request) => number;
   /** The requests per second that one request between `fromUs` and `toUs` stands for. 0 if there is no rate. */
   readonly ratePerRequest: number;
+  /** Returns those of some entries that are between `fromUs` and `toUs`, or all of them if too few are. */
+  readonly typicalOf: (entries: readonly Request[]) => readonly Request[];
   /** Returns the rate of a subset of the entries, in requests per second. */
   readonly rateOf: (entries: readonly Request[]) => Finding & { readonly perSecond: number };
 }
@@ -67,7 +69,7 @@ export function inferLoad(
   const isEvenlySpaced = variation < EVEN_VARIATION;
   if (recordings.length > 1 && hasRate)
     notes.push(
-      `The traces cover ${recordings.length} separate periods. The load is that of the one with the most requests outside outages: ${pluralize(recording.length, "request")} in ${formatTime(toUs - fromUs)}.`,
+      `The traces cover ${recordings.length} separate periods. The load and the request mix are those of the one with the most requests outside outages: ${pluralize(recording.length, "request")} in ${formatTime(toUs - fromUs)}.`,
     );
   if (isSampled)
     notes.push(
@@ -86,12 +88,21 @@ export function inferLoad(
     notes.push(
       "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so it can queue less than the recorded system did.",
     );
+  const isRecorded = ({ startUs }: Request): boolean => startUs >= fromUs && startUs <= toUs;
+  const recordedTotal = sum(recording.map(weightOf));
+  const typicalOf: Load["typicalOf"] = (some) => {
+    const recorded = some.filter(isRecorded);
+    return recorded.length < MIN_REQUESTS ? some : recorded;
+  };
   const rateOf: Load["rateOf"] = (some) => {
-    const own = Number(((perSecond * sum(some.map(weightOf))) / total).toPrecision(3));
+    const { length } = some.filter(isRecorded);
+    const share = sum(typicalOf(some).map(weightOf)) / (length < MIN_REQUESTS ? total : recordedTotal);
+    const own = Number((perSecond * share).toPrecision(3));
     const value = `${own}/s`;
-    const { length } = some.filter(({ startUs }) => startUs >= fromUs && startUs <= toUs);
-    if (!hasRate || length < MIN_REQUESTS)
-      return { value, perSecond: own, basis: "assumed", detail: "too few traces to measure a rate" };
+    if (!hasRate || length < MIN_REQUESTS) {
+      const period = hasRate && recordings.length > 1 ? " in the period that gives the load" : "";
+      return { value, perSecond: own, basis: "assumed", detail: `too few traces${period} to measure a rate` };
+    }
     const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}`;
     if (some.some(({ isMistimed }) => isMistimed))
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
@@ -102,7 +113,17 @@ export function inferLoad(
     };
   };
   const ratePerRequest = hasRate ? (1e6 * mean(recording.map(weightOf))) / (endUs - fromUs) : 0;
-  return { entries, fromUs, toUs: endUs, isSampled, isEvenlySpaced, weightOf, ratePerRequest, rateOf };
+  return {
+    entries,
+    fromUs,
+    toUs: endUs,
+    isSampled,
+    isEvenlySpaced,
+    weightOf,
+    ratePerRequest,
+    typicalOf,
+    rateOf,
+  };
 }
 
 /** Returns the number of users if most requests arrive when exactly one of them is idle. Independent arrivals rarely reach their peak. */

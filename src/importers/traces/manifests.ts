@@ -15,6 +15,7 @@ import {
 } from "../../base/index.ts";
 import { valueAtPath } from "../../scenario/index.ts";
 import { UNLIMITED, type ImportedService, type Model } from "./model.ts";
+import { listOf } from "./span-formats.ts";
 import { findingOf, measured, sectionOf, type Finding, type Findings } from "./setting.ts";
 
 export interface Manifest {
@@ -76,8 +77,6 @@ export function readManifests(file: string, text: string): Result<Manifest[], In
 }
 
 const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
-const listOf = (value: unknown): Record<string, unknown>[] =>
-  Array.isArray(value) ? value.filter(isRecord) : [];
 const countOf = (value: unknown): number | undefined =>
   Number.isSafeInteger(value) && (value as number) >= 0 ? (value as number) : undefined;
 const secondsOf = (value: unknown): string | undefined =>
@@ -86,6 +85,8 @@ const withoutUndefined = (record: Record<string, unknown>): Record<string, unkno
   Object.fromEntries(Object.entries(record).filter(([, value]) => value !== undefined));
 
 const WORKLOADS = new Set(["Deployment", "StatefulSet"]);
+const COMPONENT_LABELS = ["app.kubernetes.io/component", "component", "tier", "role"];
+const ONLY_CPU = "autoscaling needs a CPU utilization target and a CPU request";
 const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"];
 
 /** Changes the settings of a model, and returns notes on what was used and what was ignored. */
@@ -115,7 +116,7 @@ class ManifestMerger {
       if (service === undefined) this.#ignore("no service in the traces has their name", manifest);
       else addToGroup(workloads, service, manifest);
     }
-    for (const [service, own] of workloads) this.#applyWorkloads(service, own);
+    for (const [service, own] of workloads) this.#applyWorkloads(service, this.#versionsOf(service, own));
     for (const manifest of manifests)
       if (manifest.kind === "HorizontalPodAutoscaler") this.#applyAutoscaler(manifest);
       else if (manifest.kind === "VirtualService") this.#applyRoutes(manifest);
@@ -176,19 +177,47 @@ class ManifestMerger {
       : found.find(({ label }) => label === name || name.startsWith(`${label}.`));
   }
 
-  #serviceOfWorkload({ name, spec }: Manifest): ImportedService | undefined {
-    const labels = asRecord(valueAtPath(spec, ["template", "metadata", "labels"]));
-    const variables = containersOf(spec).flatMap(({ env }) => listOf(env));
-    const stated = variables.find((variable) => variable["name"] === "OTEL_SERVICE_NAME")?.["value"];
-    return [stated, name, labels["app.kubernetes.io/name"], labels["app"]]
+  #serviceOfWorkload(workload: Manifest): ImportedService | undefined {
+    const labels = labelsOf(workload);
+    return [statedNameOf(workload), workload.name, labels["app.kubernetes.io/name"], labels["app"]]
       .map((one) => this.#serviceNamed(textOf(one)))
       .find(Boolean);
+  }
+
+  #mainContainerOf(service: ImportedService, { spec }: Manifest): Record<string, unknown> {
+    const containers = containersOf(spec);
+    return (
+      containers.find(({ name }) => this.#serviceNamed(textOf(name)) === service) ??
+      containers.find(({ name }) => !/proxy|sidecar|envoy|collector/.test(textOf(name))) ??
+      {}
+    );
+  }
+
+  /** Leaves out the workloads that share a service's `app` label but are another component, such as its database. */
+  #versionsOf(service: ImportedService, workloads: readonly Manifest[]): Manifest[] {
+    const containerOf = (one: Manifest): string => textOf(this.#mainContainerOf(service, one)["name"]);
+    const componentOf = (one: Manifest): string =>
+      [containerOf(one), ...COMPONENT_LABELS.map((key) => textOf(labelsOf(one)[key]))].join();
+    const isStated = (one: Manifest): boolean => this.#serviceNamed(statedNameOf(one)) === service;
+    const main =
+      workloads.find(isStated) ??
+      workloads.find(({ name }) => this.#serviceNamed(name) === service) ??
+      workloads.find((one) => this.#serviceNamed(containerOf(one)) === service);
+    const isOneComponent = new Set(workloads.map(componentOf)).size === 1;
+    const versions = workloads.filter(
+      (one) =>
+        isOneComponent || isStated(one) || (main !== undefined && componentOf(one) === componentOf(main)),
+    );
+    for (const one of workloads.filter((other) => !versions.includes(other)))
+      this.#ignore(`only a label ties them to ${service.name}, and their components differ`, one);
+    return versions;
   }
 
   /** Several workloads of one service are its versions. Their replicas add up, and the first one gives the probes. */
   #applyWorkloads(service: ImportedService, workloads: readonly Manifest[]): void {
     const settings = this.#settingsOf(service);
-    const [first] = workloads as [Manifest];
+    const [first] = workloads;
+    if (first === undefined) return;
     const source = `${first.kind} ${formatList(workloads.map(({ name }) => name))}`;
     const counts = workloads.map(({ spec }) => countOf(spec["replicas"]));
     // Without `replicas`, an autoscaler or Kubernetes' default of 1 decides, so the count in the traces stays.
@@ -198,11 +227,7 @@ class ManifestMerger {
       else this.#setReplicas(service, replicas, source);
     }
     for (const manifest of workloads) {
-      const containers = containersOf(manifest.spec);
-      const container =
-        containers.find(({ name }) => this.#serviceNamed(textOf(name)) === service) ??
-        containers.find(({ name }) => !/proxy|sidecar|envoy|collector/.test(textOf(name))) ??
-        {};
+      const container = this.#mainContainerOf(service, manifest);
       this.#workloads.set(manifest.name, { service, container });
       if (valueAtPath(container, ["resources", "limits"]) !== undefined)
         this.#ignore("traces do not show CPU time or memory use", manifest, "the resource limits");
@@ -272,17 +297,8 @@ class ManifestMerger {
     if (replicas < min || replicas > max)
       this.#setReplicas(workload.service, Math.min(max, Math.max(min, replicas)), source);
     if (!percent || cpuRequest === undefined)
-      return this.#ignore(
-        "only a target for CPU utilization, with a CPU request, is read",
-        manifest,
-        "the metrics",
-      );
-    if (listOf(metrics).length > 1)
-      this.#ignore(
-        "only a target for CPU utilization, with a CPU request, is read",
-        manifest,
-        "the other metrics",
-      );
+      return this.#ignore(ONLY_CPU, manifest, "the metrics and maxReplicas");
+    if (listOf(metrics).length > 1) this.#ignore(ONLY_CPU, manifest, "the other metrics");
     settings.set("maxReplicas", measured(max, source));
     const rules = withoutUndefined({
       scaleUp: scalingRulesOf(asRecord(behavior)["scaleUp"]),
@@ -362,8 +378,16 @@ const keyOf = (name: string): string =>
     .split(".")[0]!
     .toLowerCase()
     .replaceAll(/[^a-z\d]/g, "");
-const containersOf = (spec: unknown): Record<string, unknown>[] =>
+const containersOf = (spec: unknown): readonly Record<string, unknown>[] =>
   listOf(valueAtPath(spec, ["template", "spec", "containers"]));
+
+const labelsOf = ({ spec }: Manifest): Record<string, unknown> =>
+  asRecord(valueAtPath(spec, ["template", "metadata", "labels"]));
+
+function statedNameOf({ spec }: Manifest): string {
+  const variables = containersOf(spec).flatMap(({ env }) => listOf(env));
+  return textOf(variables.find(({ name }) => name === "OTEL_SERVICE_NAME")?.["value"]);
+}
 
 /** The scenario's defaults are those of Kubernetes, in which 0 also selects the default. */
 function probeOf(key: string, probe: Record<string, unknown>): Record<string, unknown> {

@@ -503,7 +503,9 @@ class ModelBuilder {
     let total = 0;
     for (const [service, entries] of groups) {
       const isTraced = this.#clients.has(service);
-      const requests = isTraced ? entries.flatMap(({ calls }) => calls) : entries;
+      const sentBy = (some: readonly Request[]): readonly Request[] => (isTraced ? callsOf(some) : some);
+      const [requests, inPeriod] = [sentBy(entries), sentBy(this.#load.typicalOf(entries))];
+      const typical = inPeriod.length > 0 ? inPeriod : requests;
       const target = requests[0]!.endpoint.service;
       const name = isTraced
         ? this.#names.get(service)!
@@ -511,7 +513,7 @@ class ModelBuilder {
       const { perSecond, ...rate } = this.#load.rateOf(entries);
       total += perSecond;
       const shares = Array.from(
-        groupBy(requests, ({ endpoint }) => endpoint),
+        groupBy(typical, ({ endpoint }) => endpoint),
         ([endpoint, own]) => ({
           endpoint,
           weight: sum(own.map((request) => this.#load.weightOf(request.caller ?? request))),
@@ -528,7 +530,7 @@ class ModelBuilder {
       });
       group.set("rate", rate);
       if (mix.length > 1)
-        group.set("mix", measured(Object.fromEntries(mix), `percent of ${groupDigits(requests.length)}`));
+        group.set("mix", measured(Object.fromEntries(mix), `percent of ${groupDigits(typical.length)}`));
       group.set(
         "policy",
         isTraced

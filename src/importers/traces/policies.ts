@@ -163,7 +163,7 @@ function isLoop(lists: readonly (readonly Request[])[], retryCounts: readonly nu
   );
 }
 
-/** Returns the timeout that stands for none: a round time that is well above the slowest call. */
+/** Returns a round timeout well above the slowest call, for calls that appear to have no timeout. */
 export function longTimeoutOf(slowestUs: number): string {
   return slowestUs < 15e6 ? "30s" : `${Math.ceil(slowestUs / 30e6)}min`;
 }

@@ -1,6 +1,6 @@
 /** Counts the replicas of a service, and checks that they share its load evenly. */
-import { groupBy, mean, percentile, sum } from "../../base/index.ts";
-import { leastPassing, Z } from "./concurrency-limit.ts";
+import { countLeading, groupBy, mean, percentile, sum } from "../../base/index.ts";
+import { Z } from "./concurrency-limit.ts";
 import { sortedOf } from "./policies.ts";
 import type { Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
@@ -88,7 +88,7 @@ function imbalanceOf(
   const shares = [0];
   for (const [at, request] of all.entries()) shares.push(shares[at]! + workOf(request) / active[at]!);
   const shareUntil = (us: number): number =>
-    shares[leastPassing(0, all.length, (at) => all[at]!.startUs > us)]!;
+    shares[countLeading(all.length, (at) => all[at]!.startUs <= us)]!;
   const ratios = processes.flatMap((own, at) => {
     const share = shareUntil(lifetimes[at]![1]) - shareUntil(lifetimes[at]![0] - 1);
     const work = sum(own.map(workOf));

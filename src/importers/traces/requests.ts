@@ -107,7 +107,7 @@ class GraphBuilder {
   readonly #table: SpanTable;
   readonly #services = new Map<string, Service>();
   readonly #originUs: number;
-  /** The rows in which each parent precedes its children. It omits dropped spans. */
+  /** The rows in topological order, with parents before their children. It omits dropped spans. */
   readonly #order: number[] = [];
   readonly #parents: Int32Array;
   /** The request that each row belongs to. */
@@ -454,7 +454,7 @@ class GraphBuilder {
     const isForeign = own !== this.#owners[row]!.endpoint.service.name;
     const host = address.replace(/:\d*$/, "");
     const named = peer || (isForeign ? own : /^[\d.]*$|[:[]|^localhost$/.test(host) ? "" : host);
-    // The address only keeps unnamed systems apart. What follows the line break does not enter the scenario.
+    // The address keeps unnamed systems apart. `labelOf` removes it, so that it does not enter the scenario.
     const name =
       named === "" || named === this.#owners[row]!.endpoint.service.name ? `external\n${address}` : named;
     const endpoint = this.#endpointOf(name, kind === "producer" ? ["publish"] : words);

@@ -147,7 +147,9 @@ export function compareLatencies(
           : `${text} (${error < -0.005 ? "−" : "+"}${formatPercent(Math.abs(error), 0)})`,
       ];
     });
-    if (isOff && requests >= MIN_REQUESTS.p50) misfits.push(name);
+    // An endpoint has no goodput if only other recordings have its requests. The scenario may then send it none.
+    const isUnused = latency.goodput === 0 && (own?.requests ?? 0) === 0;
+    if (isOff && !isUnused && requests >= MIN_REQUESTS.p50) misfits.push(name);
     return [
       name,
       groupDigits(requests),

@@ -1,5 +1,5 @@
 /** Reads one span, or the description of a process, in OTLP/JSON (including Tempo's variant), Jaeger JSON or Zipkin v2. */
-import { isRecord } from "../../base/index.ts";
+import { asRecord, isRecord } from "../../base/index.ts";
 
 export const SPAN_KINDS = ["internal", "server", "client", "producer", "consumer"] as const;
 export type SpanKind = (typeof SPAN_KINDS)[number];
@@ -38,8 +38,8 @@ const textOf = (value: unknown): string =>
     : typeof value === "number" || typeof value === "boolean"
       ? String(value)
       : "";
-const recordOf = (value: unknown): Json => (isRecord(value) ? value : {});
-const listOf = (value: unknown): readonly Json[] => (Array.isArray(value) ? value.filter(isRecord) : []);
+export const listOf = (value: unknown): readonly Json[] =>
+  Array.isArray(value) ? value.filter(isRecord) : [];
 const numberOf = (value: unknown): number =>
   typeof value === "number" ? value : Number(textOf(value) || NaN);
 
@@ -67,7 +67,7 @@ export function readSpan(record: Json): RawSpan | undefined {
 
 /** Reads an OTLP resource or a Jaeger process. Returns undefined if it names no service. */
 export function readProcess(record: unknown): Process | undefined {
-  const { attributes, tags, serviceName } = recordOf(record);
+  const { attributes, tags, serviceName } = asRecord(record);
   const values = attributesOf(attributes ?? tags);
   const service = textOf(serviceName) || values.get("service.name");
   const instance = INSTANCE_KEYS.map((key) => values.get(key) ?? "").join("");
@@ -116,7 +116,7 @@ function nanosecondsToUs(value: unknown): number {
 }
 
 function readOtlpSpan(span: Json): RawSpan {
-  const { code, message } = recordOf(span["status"]);
+  const { code, message } = asRecord(span["status"]);
   const startUs = nanosecondsToUs(span["startTimeUnixNano"]);
   const attributes = attributesOf(span["attributes"]);
   return {
@@ -160,10 +160,10 @@ function readJaegerSpan(span: Json): RawSpan {
 
 function readZipkinSpan(span: Json): RawSpan {
   const attributes = new Map(
-    Object.entries(recordOf(span["tags"])).map(([key, value]) => [key, textOf(value)]),
+    Object.entries(asRecord(span["tags"])).map(([key, value]) => [key, textOf(value)]),
   );
-  const { serviceName, ipv4, ipv6 } = recordOf(span["localEndpoint"]);
-  const peer = textOf(recordOf(span["remoteEndpoint"])["serviceName"]);
+  const { serviceName, ipv4, ipv6 } = asRecord(span["localEndpoint"]);
+  const peer = textOf(asRecord(span["remoteEndpoint"])["serviceName"]);
   if (peer !== "") attributes.set("peer.service", peer);
   const service = textOf(serviceName);
   return {

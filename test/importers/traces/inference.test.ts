@@ -80,7 +80,7 @@ describe("steps", () => {
     expect(at("services.a.endpoints.get")).toEqual({ readOnly: true, serviceTime: "8ms", errorRate: "10%" });
   });
 
-  it("does not take starts that are rounded to milliseconds for parallel calls", async () => {
+  it("keeps calls sequential when their start times are rounded to milliseconds", async () => {
     const rounded = (span: Span): Span => ({
       ...span,
       from: Math.floor(span.from) - 0.137,

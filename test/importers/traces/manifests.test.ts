@@ -47,6 +47,16 @@ describe("a Deployment", () => {
     expect([at("services.reviews-shop.replicas"), notes]).toEqual([replicas, expect.stringContaining(note)]);
   });
 
+  it.each([
+    ["reviews", 2],
+    ["reviews-app", undefined],
+  ])("of another component with the same label is not a version of %s", async (name, replicas) => {
+    const database = deployment("reviews-db", "replicas: 3").replace("name: main", "name: mysql");
+    const { at, notes } = await imported([CALM, database + deployment(name, "replicas: 2")]);
+    expect(at("services.reviews-shop.replicas")).toBe(replicas);
+    expect(notes).toMatch(/their components differ: Deployment reviews-db/);
+  });
+
   it("gives the replicas of all versions, and the probes of the main container", async () => {
     const probes =
       "readinessProbe: { periodSeconds: 5, failureThreshold: 2 }, livenessProbe: { initialDelaySeconds: 15 }, resources: { limits: { memory: 1Gi } }";
@@ -98,7 +108,7 @@ describe("a HorizontalPodAutoscaler", () => {
   it("is listed as ignored if it scales on memory", async () => {
     const { at, notes } = await imported([autoscaler("memory"), CALM, workload]);
     expect(at("services.reviews-shop.autoscale")).toBeUndefined();
-    expect(notes).toContain("the metrics of HorizontalPodAutoscaler h");
+    expect(notes).toContain("the metrics and maxReplicas of HorizontalPodAutoscaler h");
   });
 });
 

@@ -396,7 +396,7 @@ describe("replicas", () => {
     expect(text).toContain("replicas: 2 # measured");
   });
 
-  it("assumes a number that changes", async () => {
+  it("marks the replica count as assumed if it changes during the recording", async () => {
     const { text } = await importedSpans(
       traces(900, 10, (t, i) => db(t, t + 5, { instance: `${i % (2 + Math.floor(i / 300))}` })),
     );
@@ -530,4 +530,80 @@ it("says when a scenario cannot complete what the recording did", async () => {
   expect(cautionOf(withAnswer(system, "services.db.concurrency", "2"))).toMatch(
     /contradicts the recording.* db \((?:19\.\d|20(?:\.\d)?)\/s instead of 2[56]/,
   );
+});
+
+describe("two recordings", () => {
+  const steady = traces(1_000, 20, (t, i) => web(t, t + 5, [], { name: i % 10 === 0 ? "search" : "home" }));
+  const later = (create: (t: number) => Span): Span[] => traces(400, 40, (t) => create(t + 1e6));
+
+  it("take the request mix from the period that gives the load", async () => {
+    const { at } = await importedSpans([...steady, ...later((t) => web(t, t + 5, [], { name: "search" }))]);
+    expect(at("clients.users.mix")).toEqual({ home: 90, search: 10 });
+  });
+
+  it("take the rate of each entry point from that period", async () => {
+    const rare = steady.filter((_, i) => i % 10 === 0).map(({ from }) => db(from, from + 5));
+    const { at } = await importedSpans([...steady, ...rare, ...later((t) => db(t, t + 5))]);
+    const [ofWeb, ofDb] = ["web", "db"].map((name) => parseFloat(at(`clients.${name}-users.rate`) as string));
+    expect(ofWeb! / ofDb!).toBeCloseTo(10, 1);
+  });
+});
+
+it("keeps the modes of a bimodal service time", async () => {
+  const { at } = await importedSpans(
+    traces(1_000, 0.1, (t, i, random) => db(t, t + (i % 100 < 37 ? 200 : 5) * (0.98 + 0.04 * random()))),
+  );
+  const points = Array.from(
+    (at("services.db.endpoints.get.serviceTime") as string).matchAll(/p([\d.]+)=([\d.]+)ms/g),
+    ([, rank, ms]) => Number(ms) / (Number(rank) < 63 ? 5 : 200),
+  );
+  expect(points.length).toBeGreaterThan(5);
+  for (const ratio of points) expect(Math.abs(ratio - 1)).toBeLessThan(0.03);
+});
+
+describe("names", () => {
+  it.each([
+    [
+      ["DELETE /cart", "DELETE /account"],
+      ["delete-cart", "delete-account"],
+    ],
+    [
+      ["Update cart", "Update account"],
+      ["Update-cart", "Update-account"],
+    ],
+    [["DELETE FROM cart WHERE id = 7", "DELETE FROM account"], ["delete"]],
+  ])("%j become %j", async (names, endpoints) => {
+    const { at } = await importedSpans(traces(100, 1, (t, i) => db(t, t + 5, { name: names[i % 2]! })));
+    expect(Object.keys(at("services.db.endpoints") as object)).toEqual(endpoints);
+  });
+
+  it.each([
+    ["reply.first.last@example.com.8f14e45fceea167a", "reply-id-queue"],
+    ["session-3f2b8c1e-aaaa-4bbb-8ccc-0123456789ab", "session-id-queue"],
+    ["orders.created.v2", "orders-created-v2-queue"],
+  ])("the topic %s becomes %s", async (topic, queue) => {
+    const attributes = { "messaging.destination.name": topic };
+    const { at } = await importedSpans(
+      traces(20, 1, (t) =>
+        web(t, t + 5, [
+          call("web", db(t + 2, t + 3, { kind: "consumer", attributes }), { kind: "producer", attributes }),
+        ]),
+      ),
+    );
+    expect(Object.keys(at("services") as object)).toEqual(["web", "db", queue]);
+  });
+});
+
+it.each([
+  [404, undefined],
+  [408, "10%"],
+  [429, "10%"],
+  [503, "10%"],
+])("gives responses with the status %d the error rate %s", async (status, errorRate) => {
+  const { at } = await importedSpans(
+    traces(200, 1, (t, i) =>
+      db(t, t + 5, { attributes: { "http.response.status_code": i % 10 === 0 ? status : 200 } }),
+    ),
+  );
+  expect(at("services.db.endpoints.get.errorRate")).toBe(errorRate);
 });

@@ -82,6 +82,20 @@ describe("with the incident", async () => {
   });
 });
 
+it("reports no effect for assumptions that leave the runs unchanged", async () => {
+  const { text } = await imported([STEADY, INCIDENT]);
+  const ranking = new AssumptionRanking();
+  await runExperiment(
+    ranking,
+    createInlineExecutor(assumptionJobs({ file: "s.yaml", text, set: [] }), () => 0),
+  );
+  const { effects, predictions } = ranking.result!;
+  expect(effects.get("clients.users.policy")).toContain("the recovery threshold goes from");
+  expect(effects.get("services.payment.concurrency")).toBe("none");
+  expect(effects.get("services.gateway.policies.payment.retry.maxAttempts")).toBe("none");
+  expect(predictions).toContainEqual(expect.stringMatching(/^The recorded load of 14\/s is above/));
+}, 300_000);
+
 describe("without the incident", async () => {
   const { system, text } = await imported([STEADY]);
   const policy = "services.gateway.policies.stock";
