@@ -1,5 +1,6 @@
 /** The contract between report formats and the front ends that run them. */
 import type { Experiment, JobType } from "../experiments/index.ts";
+import type { AssumedSetting } from "../scenario/index.ts";
 import type { ReportDocument, ReportSubject } from "./document.ts";
 import type { ObservedRun, ObservedSource } from "./observe-run.ts";
 
@@ -25,6 +26,7 @@ export interface ReportHost {
 /** The options of all formats. Each is a flag of `lightcone report`, and a field and URL parameter of the Report tab. */
 export const REPORT_OPTIONS = {
   growth: { label: "Growth", argument: "rate", help: "Growth of the load", example: "10%/month" },
+  seeds: { label: "Seeds", argument: "n", help: "Number of seeds for the study", example: "20" },
 } as const;
 
 export type ReportOptionName = keyof typeof REPORT_OPTIONS;
@@ -40,6 +42,7 @@ export interface ReportContext {
   readonly title: string;
   readonly seed: string;
   readonly options: ReportOptions;
+  readonly assumedSettings: readonly AssumedSetting[];
 }
 
 export interface ReportFormat {

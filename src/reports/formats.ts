@@ -24,6 +24,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     description:
       "An architecture decision record in the MADR format, with the study's result as its evidence.",
     docPage: "studies",
+    options: ["seeds"],
     hasOwnSeeds: true,
     write: writeAdr,
   },
@@ -32,6 +33,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     label: "Trade-off study",
     description: "The study's matrix, Pareto front, trade-off points, sensitivity points and risks.",
     docPage: "studies",
+    options: ["seeds"],
     hasOwnSeeds: true,
     isPartOfDesign: true,
     write: writeTradeoffs,
@@ -78,7 +80,6 @@ function designParts(): ReportFormat[] {
 export interface ReportRequest extends Omit<ReportContext, "doc"> {
   /** The scenario's parameters. */
   readonly params: readonly Param[];
-  readonly assumedSettings: readonly AssumedSetting[];
 }
 
 /**
@@ -106,7 +107,9 @@ export async function writeReport(format: ReportFormat, request: ReportRequest):
 function assumptionsSection(settings: readonly AssumedSetting[]): string[] {
   if (settings.length === 0) return [];
   const describe = (effect = "unknown"): string =>
-    effect === NO_EFFECT ? "none as imported, but possible after a change or another fault" : prose(effect);
+    effect === NO_EFFECT
+      ? "none as imported, but possible after a change or another fault"
+      : prose(effect.replace(/^and /, ""));
   return [
     "## Assumed settings",
     "Check these settings on the real system. Then correct them in the scenario, or delete their entries from `assumptions`.",

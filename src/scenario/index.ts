@@ -245,6 +245,7 @@ export { changedValues } from "./settings/changed-values.ts";
 export { isReservedName } from "./validate/nodes.ts";
 export {
   assumedSettingsOf,
+  describeAssumptions,
   NO_EFFECT,
   openAssumptions,
   type AssumedSetting,

@@ -23,6 +23,8 @@ browserTest("a study computes the same result as Node, and a cell opens its runs
   await until("the run is the one that was measured", async () =>
     (await fingerprintOf(page)).includes(fingerprints[1]!),
   );
+  await page.evaluate(() => void (location.hash += "&workspace=report&report=adr"));
+  await page.getByText(/this is one run of a study \(services in normal\)/).waitFor();
   expect(problems).toEqual([]);
 });
 

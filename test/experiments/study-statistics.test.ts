@@ -52,19 +52,16 @@ it.each([
 it.each([
   [2, ["1"]],
   [3, []],
-])(
-  "a design that is %d of 50 worse within the noise, and otherwise better, dominates only below 5%%",
-  (loss, expected) => {
-    const [ones, twos] = [1, 2].map((value) => SPREAD.map(() => value));
-    const noisy = SPREAD.toReversed().map((value) => value + loss);
-    expect(
-      analyze([
-        [SPREAD, twos!],
-        [noisy, ones!],
-      ]).candidates[0]!.dominatedBy,
-    ).toEqual(expected);
-  },
-);
+])("tolerates an insignificant disadvantage of %d in 50 only if it is below 5%%", (loss, expected) => {
+  const [ones, twos] = [1, 2].map((value) => SPREAD.map(() => value));
+  const noisy = SPREAD.toReversed().map((value) => value + loss);
+  expect(
+    analyze([
+      [SPREAD, twos!],
+      [noisy, ones!],
+    ]).candidates[0]!.dominatedBy,
+  ).toEqual(expected);
+});
 
 it("reports an effect between equal designs in at most 5% of studies, even with ten criteria", () => {
   const random = seedrandom("study");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../src/base/index.ts";
-import { planStudy } from "../../src/experiments/index.ts";
+import { cellSettingsOf, planStudy } from "../../src/experiments/index.ts";
 import { simulate, study, type StudyOptions, type StudyResult } from "../../src/index.ts";
 
 const QUEUE = `
@@ -360,4 +360,45 @@ it("rejects a --set that every cell overrides", () => {
   expect(errorsOf(section, [["network.loss", "0"]])).toEqual([
     expect.stringContaining("the study overrides it in every run"),
   ]);
+});
+
+it.each([
+  ["clients.users.rate", "100/s", "1000/10s", ["950/10s", "1050/10s"]],
+  ["clients.users.rate", "100/s", "1e2/s", ["95/s", "105/s"]],
+  ["services.s.serviceTime", "exponential(5ms)", ".5e1ms", ["4.75ms", "5.25ms"]],
+])("varies %s in the direction of its value, with %s written as %s", (setting, before, after, values) => {
+  const text = textOf(`\n  maximize: goodput\n  sensitivity: ${setting}`, QUEUE.replace(before, after));
+  expect(JSON.stringify(planStudy({ file: "s.yaml", text, set: [] }))).toContain(JSON.stringify(values));
+});
+
+it("does not count a check without a verdict as a violation", async () => {
+  const result = await run(
+    "\n  seeds: 2\n  require: check(linearizable) == valid",
+    "\ncluster: { program: raft }\nworkload: { rate: 20/s, from: 5s }\nchecks: [linearizable]\nrun: { until: 1s }",
+  );
+  expect(column(result)[0]!.status).toBe("unknown");
+});
+
+it("refuses to start from the settings of one of its own runs", () => {
+  const text = textOf(
+    "\n  candidates: { one: {}, two: { services.s.replicas: 2 } }\n  minimize: latency mean",
+  );
+  const plan = planStudy({ file: "s.yaml", text, set: [] });
+  const again = plan.ok && planStudy({ file: "s.yaml", text, set: cellSettingsOf(plan.value, 1, 0) });
+  expect(JSON.stringify(again)).toContain("this is one run of a study (two in normal)");
+});
+
+it("does not fail a design on the cost of filling its cache", async () => {
+  const result = await run(
+    `
+  seeds: 3
+  candidates: { large: { services.cache.capacity: 1000 }, small: { services.cache.capacity: 10 } }
+  require: metric(cost) < 500`,
+    `
+prices: { millionRequests: { db: 100 } }
+services: { cache: { program: cache, calls: db }, db: { serviceTime: 5ms } }
+clients: { users: { calls: cache, rate: 20/s, keys: 200, mix: { read: 1 } } }
+run: { until: 20s }`,
+  );
+  expect(column(result).map(({ status }) => status)).toEqual(["unknown", "missed"]);
 });

@@ -59,6 +59,19 @@ run: { until: 4s }`,
     expect(failing).toContain("more capacity may not help");
   });
 
+  it("does not say that an SLO holds unless the runs have enough requests to confirm it", async () => {
+    const withTarget = (slo: string): Promise<string> =>
+      textOf(
+        "capacity",
+        small(
+          "api: { concurrency: 2, serviceTime: 200ms, errorRate: 0.02% }",
+          `users: { calls: api, rate: 5/s, policy: { timeout: 1min }, slo: ${slo} }`,
+        ),
+      );
+    expect(await withTarget("99.99%")).toMatch(/too short to decide whether the SLO|or less/);
+    expect(await withTarget("90%")).toContain("(90%) holds up to that load");
+  });
+
   it("says which effect of a rate limit the estimates omit", async () => {
     const text = await textOf("capacity", small(API.replace("{", "{ rateLimit: 6/s,"), users("3/s")));
     expect(text).toContain("| api (rateLimit) | 50% | 6 req/s |");
@@ -143,6 +156,19 @@ run: { until: ${until} }`;
     expect(text).toMatch(/\| 6h \| .* \| Does not fire \| 130 s \|/);
     expect(text).toMatch(/\| 3d \| .* \| Does not fire \| 259 s \|/);
     expect(text).toContain("in a run of 150 s, not in a month");
+  });
+
+  it("fits fewer incidents into a budget of which normal operation uses a part", async () => {
+    const text = await textOf(
+      "slo",
+      outage("150s", "130s")
+        .replace("serviceTime: 1ms", "serviceTime: 1ms, errorRate: 5%")
+        .replace("errorRate: 0%", "errorRate: 5%")
+        .replace("99.9%", "90%"),
+    );
+    // Normal operation leaves half of 3 days, and an outage of 120 s adds 114 s of errors.
+    const [, incidents] = /\| users \|.*% ?[^|]*\| ([\d,]+)[^|%]*\|$/m.exec(text)!;
+    expect(Number(incidents!.replace(",", "")) / ((1.5 * 86_400) / 114)).toBeCloseTo(1, 1);
   });
 
   it("reports a lower bound if the run ends during the outage, and does not confirm an SLO from few requests", async () => {
@@ -255,7 +281,7 @@ run: { until: 16s }`;
         "{ at: 4s, reconfigure: db, to: { errorRate: 100%, serviceTime: 2ms } }, { at: 7s, reconfigure: db, to: { errorRate: 0%, serviceTime: 0.001s } }",
       ),
     );
-    expect(text).toContain("Of 1 simulated failure, **1 causes significant harm**");
+    expect(text).toContain("The simulated failure **causes significant harm**");
     expect(text).toMatch(/back to normal 3(\.\d+)? s after/);
   });
 
@@ -284,5 +310,72 @@ run: { until: 16s }`;
     await expect(
       textOf("runbook", "cluster: { nodes: 3, program: raft }\nrun: { until: 1s }"),
     ).rejects.toThrow("add clients");
+  });
+});
+
+it("runs a decision record's study with the number of seeds that the user chose", async () => {
+  const text = `lightcone: 2\ntitle: Test\n${small(API, users("2/s"))}study: { seeds: 3, minimize: latency mean }`;
+  const { markdown } = await reportOf("adr", { file: "test.yaml", text, set: [] }, { seeds: "4" });
+  expect(markdown).toMatch(/the mean of 4 runs/);
+});
+
+describe("a run that is too short", () => {
+  const client = (settings: string): string => `users: { ${settings}, policy: { timeout: 1s }, slo: 99% }`;
+  const limited = (perHour: number): string =>
+    small(
+      `api: { concurrency: 8, serviceTime: 5ms, rateLimit: { rate: ${perHour}/h, algorithm: fixed-window } }`,
+      client("calls: api, rate: 10/s"),
+    ).replace("until: 2s", "until: 10s");
+  const PAUSING = small(
+    "api: { serviceTime: 20ms, pauses: { interval: 10min, duration: 20s } }",
+    client("calls: api, rate: 20/s"),
+  );
+
+  it("does not overrule the estimated limit of a slow service", async () => {
+    const slow = small(
+      `${API}, export: { concurrency: 1, serviceTime: 10s }`,
+      `${users("1/s")}, batch: { calls: export, rate: 3/min, policy: { timeout: 10min } }`,
+    );
+    // The utilization of 50% doubles after ln 2 / ln 1.05 months.
+    expect(await textOf("capacity", slow, "5%/month")).toContain("export saturates in 14.2 months");
+  });
+
+  it("does not date a missed SLO in the future if it omits a pause", async () => {
+    const text = await textOf(
+      "capacity",
+      PAUSING.replace("20/s", "2/s").replace("20ms", "200ms"),
+      "5%/month",
+    );
+    expect(text).toContain("Longer runs can give lower limits");
+    expect(text).not.toMatch(/holds|missed in \d/);
+  });
+
+  it.each([
+    ["a rate limit", limited(18_000)],
+    ["a pause", PAUSING],
+    [
+      "a growing backlog",
+      small(
+        "jobs: { program: queue, consumer: worker, maxLength: 500 }, worker: { serviceTime: 100ms }",
+        client("calls: jobs, rate: 20/s, mix: { write: 1 }"),
+      ).replace("until: 2s", "until: 20s"),
+    ],
+  ])("does not confirm an SLO that %s breaks later", async (_, yaml) => {
+    expect(await textOf("slo", yaml)).toMatch(/do not decide whether users.* do not represent a month/);
+  });
+
+  it("confirms an SLO below a rate limit", async () => {
+    expect(await textOf("slo", limited(72_000))).toContain("meets its objective.");
+  });
+
+  it("does not call a fault harmless if a cache still hides it", async () => {
+    const yaml = `${small(
+      "cache: { program: cache, calls: db, ttl: 60s }, db: { serviceTime: 5ms }",
+      client("calls: cache, rate: 10/s, keys: 5, mix: { read: 1 }"),
+    ).replace("until: 2s", "until: 30s")}faults: [{ at: 10s, crash: db }]`;
+    expect(await textOf("runbook", yaml)).toMatch(/none is known to cause[^]*but may later/);
+    expect(await textOf("slo", yaml)).toContain(
+      "uses at least 0% of its monthly error budget, and may use more",
+    );
   });
 });

@@ -17,8 +17,9 @@ export interface Validation {
 export default function validateFiles(files: readonly string[], publish: (result: Validation) => void): void {
   for (const file of files) {
     const opened = openScenario(file, []);
+    const section = opened.ok ? opened.value.scenario.document.study : undefined;
     const study =
-      opened.ok && opened.value.scenario.document.study && planStudy({ ...opened.value.source, set: [] });
+      opened.ok && section && section.cell === undefined && planStudy({ ...opened.value.source, set: [] });
     const errors = opened.ok ? (study && !study.ok ? study.error : []) : opened.error;
     const warnings =
       study && study.ok ? study.value.warnings : opened.ok ? warningsOf(opened.value.scenario) : [];

@@ -31,7 +31,7 @@ import { runToEnd } from "../mitigations/jobs.ts";
 import { proportionInterval } from "../statistics/confidence-intervals.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { isShedding, sustainedLoad } from "../threshold/capacity-search.ts";
-import { measuring, parseLoaded, refusal, type Load, type Parsed } from "./measured-run.ts";
+import { measuring, parseLoaded, refusal, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
 
 export type GrowthJob =
   | { readonly kind: "plan"; readonly seed: string }
@@ -81,12 +81,14 @@ export interface LoadLimits {
   readonly saturation: LoadBounds;
   /** The diagnosed bottleneck beyond the limit. */
   readonly bottleneck: string | undefined;
-  /** Searched only up to the saturation. */
+  /** Searched only up to the saturation. Both bounds are statistically significant. */
   readonly slo: LoadBounds;
   /** Whether no run meets the SLO, and one far below the saturation clearly misses it. */
   readonly isSloAlwaysMissed: boolean;
   /** The groups that miss their SLO at `slo.high`, or else all groups. */
   readonly groups: readonly Pick<GroupSlo, "name" | "target" | "latencyUs" | "isConfigured">[];
+  /** Why the run at today's load can look better than a long one, if it is not saturated. */
+  readonly unsteady: string | undefined;
   /** The limit of a run that ended the search. */
   readonly exceededLimit: string | undefined;
 }
@@ -316,6 +318,7 @@ interface Probe {
   readonly slos: readonly GroupSlo[];
   readonly isBacklogGrowing: boolean;
   readonly hasLargeBacklog: boolean;
+  readonly unsteady: string | undefined;
 }
 
 /** Bisects the load for one seed. */
@@ -386,6 +389,9 @@ class LoadSearch {
     const served = Array.from(this.#probes.values())
       .filter((probe) => probe.factor <= saturation.low && !isSaturated(probe))
       .map((probe) => this.#sustained(probe, light));
+    const confirmed = Array.from(this.#probes.values()).filter(
+      (probe) => probe.factor <= slo.low && missedSlos(probe, "low").length === 0,
+    );
     const beyond = saturation.high === Infinity ? undefined : this.#run(this.#snap(1.1 * saturation.high));
     return ok({
       saturation: {
@@ -393,11 +399,12 @@ class LoadSearch {
         low: saturation.high === Infinity ? saturation.low : Math.max(0, ...served),
       },
       bottleneck: beyond?.run.result({ diagnoses: true, acceptsOutage: true }).diagnosis?.bottleneck?.system,
-      slo: { ...slo, low: Math.max(0, ...met) },
+      slo: { ...slo, low: Math.max(0, ...confirmed.map(({ factor }) => factor)) },
       isSloAlwaysMissed: met.length === 0 && slo.high <= IDLE_SHARE * saturation.low,
       groups: (missed === undefined ? light.slos : missedSlos(missed)).map(
         ({ name, target, latencyUs, isConfigured }) => ({ name, target, latencyUs, isConfigured }),
       ),
+      unsteady: saturation.high > 1 ? today?.unsteady : undefined,
       exceededLimit: this.#exceededLimit,
     });
   }
@@ -447,6 +454,7 @@ class LoadSearch {
       result: run.result({ omitsRecovery: true }),
       isBacklogGrowing: (growingBacklog(run.cluster) ?? growingInFlight(run.cluster)) !== undefined,
       hasLargeBacklog: largeBacklog(run.cluster) !== undefined,
+      unsteady: factor === 1 ? whyUnsteady(this.#scenario, run) : undefined,
       slos: measureSlos(run.cluster, [atUs / 2, atUs]),
     };
     this.#probes.set(factor, probe);
@@ -526,9 +534,12 @@ function hasEnoughRequests({ slos }: Probe): boolean {
  *
  * @param bound - The estimate of the fraction of good requests to test. The default requires a significant miss.
  */
-function missedSlos({ slos }: Probe, bound: "high" | "value" = "high"): GroupSlo[] {
+function missedSlos({ slos }: Probe, bound: "low" | "value" | "high" = "high"): GroupSlo[] {
   return slos.filter(({ target, bad, completed: [half, end] }) => {
     const good = end!.good - half!.good;
-    return (proportionInterval(good, good + bad - half!.bad, CONFIDENCE)?.[bound] ?? 1) < target - 1e-9;
+    return (
+      (proportionInterval(good, good + bad - half!.bad, CONFIDENCE)?.[bound] ?? Number(bound !== "low")) <
+      target - 1e-9
+    );
   });
 }

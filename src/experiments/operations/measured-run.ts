@@ -1,6 +1,14 @@
 /** What the analyses of capacity, SLOs and failures have in common. */
 import { err, type InputError, type RateCurve, type Result } from "../../base/index.ts";
-import type { Scenario } from "../../scenario/index.ts";
+import {
+  describeShortRun,
+  growingBacklog,
+  growingInFlight,
+  spentReserve,
+  drainingBurst,
+  type Run,
+  type Scenario,
+} from "../../scenario/index.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 
@@ -22,6 +30,17 @@ export function measuring(metrics: readonly string[]): SweepSet {
     ["checks", "[]"],
     ["metrics", JSON.stringify(metrics)],
   ];
+}
+
+/** Returns why a finished run without faults can look better than a long one, or undefined if nothing suggests that. */
+export function whyUnsteady(scenario: Scenario, { cluster }: Run): string | undefined {
+  return (
+    growingBacklog(cluster) ??
+    growingInFlight(cluster) ??
+    drainingBurst(cluster) ??
+    spentReserve(cluster) ??
+    describeShortRun(scenario, cluster.spec.untilUs)
+  );
 }
 
 /** Parses a scenario, and returns an error unless its clients send a sustained load. */

@@ -22,7 +22,7 @@ import { faultCandidates, removalOf, triggersOf, type Candidate } from "../count
 import { harmOf, harmsOf } from "../counterfactuals/evidence.ts";
 import { planMitigations, runToEnd, type MitigationPlan } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
-import { planStudy } from "../study/plan.ts";
+import { cellSettingsOf, planStudy } from "../study/plan.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
 import { findSymptoms, type Symptom } from "./symptoms.ts";
@@ -165,14 +165,14 @@ function qualityScenarios(
   { document: { study } }: Scenario,
   seed: string,
 ): Parsed<IsolatedFailure[]> {
-  if (study === undefined) return ok([]);
+  if (study === undefined || study.cell !== undefined) return ok([]);
   const candidate = study.decision ?? Object.keys(study.candidates)[0]!;
   const plan = planStudy(source, [candidate]);
   if (!plan.ok) return plan;
   return ok(
     plan.value.scenarios.flatMap(({ name }, index) => {
       const { faults = [], overrides = {} } = study.scenarios[name]!;
-      const failing = plan.value.cells[0]![index]!.set;
+      const failing = cellSettingsOf(plan.value, 0, index);
       const parsed = parseVariant(source, failing);
       if (!parsed.ok || (overrides[candidate]?.faults ?? faults).length === 0) return [];
       const normal = [...failing, ...removalOf(faultCandidates(parsed.value, seed))];

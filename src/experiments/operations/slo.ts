@@ -15,7 +15,7 @@ import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
-import { measuring, parseLoaded, type Load, type Parsed } from "./measured-run.ts";
+import { measuring, parseLoaded, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
 
 export interface SloJob {
   readonly seed: string;
@@ -44,6 +44,10 @@ export interface SloRun {
   }[];
   /** False if the system does not recover from its faults, or if that is inconclusive. */
   readonly hasRecovered: boolean;
+  /** Why the run does not show whether the system has recovered. */
+  readonly inconclusive: string | undefined;
+  /** For a run without faults, why a longer one can have more bad requests. */
+  readonly unsteady: string | undefined;
   readonly exceededLimit: string | undefined;
 }
 
@@ -94,6 +98,8 @@ export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Pars
       return { hasFired: firstAlertUs(run.cluster, name, 0) < Infinity, delayUs: ms && 1_000 * ms };
     }),
     hasRecovered: (result.recovery?.kind ?? "recovered") === "recovered",
+    inconclusive: result.recovery?.kind === "inconclusive" ? result.recovery.reason : undefined,
+    unsteady: isNormal || removal.length === 0 ? whyUnsteady(parsed.value, run) : undefined,
     exceededLimit: result.exceededLimit,
   });
 }

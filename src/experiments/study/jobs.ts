@@ -5,6 +5,7 @@ import {
   checksReferencedBy,
   createRun,
   evaluateRun,
+  findMetric,
   findSkippedFaults,
   findUnbilledTraffic,
   Topology,
@@ -99,6 +100,17 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
       };
     }
     if (claim === undefined || result === undefined) return measured!;
+    // A month repeats the run, which overstates a cost that belongs to the warm-up.
+    if (
+      result.verdict === "invalid" &&
+      measured?.transient !== undefined &&
+      findMetric(objective!.request.name)!.needsPrices
+    )
+      return {
+        ...measured,
+        verdict: "unknown",
+        evidence: `the cost is not typical of a month: ${measured.transient}. Select a later part of the run with \`from\``,
+      };
     // `check(…) == valid` is false for a check without a verdict, but the run then shows no violation.
     const undecided = report.checks.find(
       ({ name, verdict }) =>

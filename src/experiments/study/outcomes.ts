@@ -101,14 +101,14 @@ export function outcomeOf(
   return { ...measured, status, isClose: isNearLimit || observations[worst]!.verdict !== "valid" };
 }
 
-/** Returns the number of requests without a failure that show an availability or error rate, or 0 for other criteria. */
+/** Returns the minimum sample size that can confirm a limit on availability or error rate, or 0 for other criteria. */
 function requestsToShow(criterion: Criterion, [first]: readonly Observation[], confidence: number): number {
   const { limit = 0, isHigherBetter } = criterion;
   const isRequestFraction = first!.requests !== undefined && maxOf(criterion) === 1 && limit > 0 && limit < 1;
   return isRequestFraction ? minSampleSize(isHigherBetter ? limit : 1 - limit, confidence) : 0;
 }
 
-/** Returns a run's value, or the lower bound of a value that is missing or only possibly infinite. */
+/** Returns a run's value if it is finite, and otherwise its lower bound if it has one. */
 function lowValueOf({ value, bounds }: Observation): number | undefined {
   return Number.isFinite(value) ? value! : (bounds?.[0] ?? value ?? undefined);
 }

@@ -120,7 +120,17 @@ export function planStudy(
       'the scenario has no `study`. Add one, such as study: { require: "metric(latency p99) < 200ms" }, and list designs under its `candidates`';
     return err([{ file: source.file, line: 0, column: 0, problem }]);
   }
+  if (study.cell !== undefined) {
+    const problem = `this is one run of a study (${study.cell}), and its settings would apply to every candidate. Go back to the study, or delete \`study.cell\``;
+    return err([{ file: source.file, line: 0, column: 0, problem }]);
+  }
   return new Planner(source, base.value, study).plan(only);
+}
+
+/** Returns the settings of a cell for a link to one of its runs. They mark the scenario as derived from the study. */
+export function cellSettingsOf(plan: StudyPlan, candidate: number, scenario: number): SweepSet {
+  const name = `${plan.candidates[candidate]!.name} in ${plan.scenarios[scenario]!.name}`;
+  return [...plan.cells[candidate]![scenario]!.set, ["study.cell", JSON.stringify(name)]];
 }
 
 class Planner {
@@ -439,7 +449,7 @@ class Planner {
 const CLOSED_LOOP_WARNING =
   "Closed-loop clients send nothing while they wait, so an outage barely affects availability or latency percentiles. Give them a `rate`, or compare `goodput`.";
 
-/** Returns the path of a `keys` setting that generated load leaves out, although the scenario has a cache or shards. */
+/** If the scenario has a cache or shards, returns the path of a `keys` setting that a client group does not state. */
 function findUnstatedKeys({ written }: Scenario): string | undefined {
   const entriesOf = (section: string) => Object.entries(asRecord(valueAtPath(written, [section])));
   const isKeyed = entriesOf("services").some(
@@ -482,9 +492,9 @@ function evaluationOf(requirements: readonly string[], metrics: readonly string[
 
 /** The numbers that determine the size of a value: the rates of a load curve, or the durations of a distribution. */
 const SCALED_NUMBERS = [
-  /\d+(?:\.\d+)?(?=\s*[A-Za-z]*\/[a-z])/g,
-  /\d+(?:\.\d+)?(?=\s*(?:[µunm]?s|min|h|d)\b)/g,
-  /^\d+(?:\.\d+)?(?:e-?\d+)?(?=\s*(?:%|[A-Za-z]*B)?$)/g,
+  /(?:\d*\.)?\d+(?:e[+-]?\d+)?(?=\s*[A-Za-z]*\/\s*[\d.]*[a-zµ])/g,
+  /(?:\d*\.)?\d+(?:e[+-]?\d+)?(?=\s*(?:[µunm]?s|min|m|h|d)\b)/g,
+  /^(?:\d*\.)?\d+(?:e[+-]?\d+)?(?=\s*(?:%|[A-Za-z]*B|[KMGT]i)?$)/g,
 ];
 
 /** Multiplies a setting's value by a factor. Returns other text unchanged. */

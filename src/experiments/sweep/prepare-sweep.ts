@@ -65,7 +65,7 @@ export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, re
     metrics: metricNames().filter((name) => document.prices !== undefined || !isCostMetric(name)),
     faults: faults.map(({ text }) => formatFaultLabel(text)),
     untilUs,
-    hasStudy: document.study !== undefined,
+    hasStudy: document.study !== undefined && document.study.cell === undefined,
     side: document.pair?.sides[0].name,
     largeRun: describeLargeRun(read.value),
   });

@@ -1,7 +1,7 @@
 /** Writes a design document: what the system consists of, what held in its runs, and the sections of other formats. */
 import { formatList, formatTime, groupBy, InvalidInputError, pluralize } from "../../base/index.ts";
 import { variantJobs, type StudyPlan } from "../../experiments/index.ts";
-import { labelOfCheck, reportedChecks, type RunResult } from "../../scenario/index.ts";
+import { describeAssumptions, labelOfCheck, reportedChecks, type RunResult } from "../../scenario/index.ts";
 import type { RunDiagrams } from "../../session/index.ts";
 import type { ReportContext, ReportFormat } from "../context.ts";
 import { containerBlocks, sequenceBlocks } from "../diagrams/blocks.ts";
@@ -31,7 +31,7 @@ export async function writeDesign(context: ReportContext, parts: readonly Report
     ...containerBlocks(doc, observed.diagrams!.architecture, run),
     ...requestsSection(doc, observed.diagrams!, run),
     ...guaranteesSection(doc, results),
-    ...failuresSection(doc, observed, results, study),
+    ...failuresSection(context, observed, results, study),
     ...(await partsOf(context, parts)),
     "## Limits of the model",
     ...list(observed.modelLimits.map(prose)),
@@ -129,18 +129,19 @@ function guaranteesSection(doc: ReportDocument, results: readonly RunResult[]): 
 }
 
 function failuresSection(
-  doc: ReportDocument,
+  { doc, assumedSettings }: ReportContext,
   observed: ObservedRun,
   results: readonly RunResult[],
   study: StudyPlan | undefined,
 ): string[] {
+  const repeated = describeAssumptions(assumedSettings);
   const { report } = observed;
   const studied = (study?.scenarios ?? [])
     .filter((one) => one.faults.length > 0)
     .map(({ name }) => `"${name}"`);
   const faults = [...new Map(observed.faults.map((one) => [`${one.timeUs} ${one.text}`, one])).values()];
   const { seed } = results[0]!;
-  const warnings = report.warnings ?? [];
+  const warnings = (report.warnings ?? []).filter((one) => !repeated.includes(one));
   return [
     "## Failure modes tried",
     ...(studied.length === 0

@@ -66,22 +66,50 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
   const searches = (await runAll(host, type, jobs, "Searching for the limits")) as LoadLimits[];
   const today = { set: plan.today, seed, atUs: plan.untilUs };
   const projection = { doc, plan, growth: growth.value, today };
-  const saturation = unionOf(searches.map((one) => one.saturation));
+  const simulated = unionOf(searches.map((one) => one.saturation));
   const exceededLimit = searches.find((one) => one.exceededLimit !== undefined)?.exceededLimit;
   if (exceededLimit !== undefined) doc.markIncomplete();
   const bottleneck = searches.find((one) => one.bottleneck !== undefined)?.bottleneck;
+  // A slow resource or a long rate limit window can be overloaded for longer than a run before any request fails.
+  const unreached = plan.hasClosedLoop
+    ? undefined
+    : plan.resources.find(
+        ({ limit, isMeasured }) => !isMeasured && TOLERANCE * (limit?.[1] ?? Infinity) < simulated.low,
+      );
+  const saturation = unreached
+    ? { low: unreached.limit![0], high: unreached.limit![1], run: today }
+    : simulated;
+  const reasons = searches.flatMap(({ unsteady }) => unsteady ?? []);
+  const unsteady = 2 * reasons.length > searches.length ? reasons[0] : undefined;
+  const limits = searches.map((one) => ({
+    ...one,
+    ...(unreached && { saturation }),
+    slo: {
+      ...one.slo,
+      low: unsteady === undefined ? Math.min(one.slo.low, unreached ? saturation.low : Infinity) : 0,
+      high: unreached && one.slo.high > saturation.high ? Infinity : one.slo.high,
+    },
+  }));
   return [
     "## Summary",
-    [describeSaturation(projection, saturation, bottleneck), describeSlo(projection, searches)].join(" "),
+    [
+      describeSaturation(projection, saturation, unreached?.system ?? bottleneck),
+      describeSlo(projection, limits),
+      ...(unsteady === undefined ? [] : [escape(`Longer runs can give lower limits: ${unsteady}.`)]),
+    ].join(" "),
     ...describedDesign(await studyPlanOf(context), "This plan describes"),
-    ...compareWithEstimate(projection, saturation, bottleneck),
+    ...(unreached === undefined
+      ? compareWithEstimate(projection, saturation, bottleneck)
+      : [
+          `That is the estimated limit of ${escape(nameOf(unreached))}. The simulation does not confirm it: its runs sustain ${doc.link(formatLoad(simulated.low, simulated.low, plan), simulated.run)}. They may be too short to show a slow overload, so plan with the estimate unless longer runs sustain that load too.`,
+        ]),
     ...(exceededLimit === undefined
       ? []
       : [
           escape(`A run exceeded its limit of ${exceededLimit}, which cut the search short.`) +
             " Raise `run.limits`.",
         ]),
-    ...figure(projection, saturation),
+    ...figure(projection, simulated),
     ...resourceTable(projection),
     "## Assumptions",
     ...list(assumptions(projection)),
@@ -170,7 +198,14 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
   const names = escape(
     formatList(Array.from(groups.values(), (one) => `${one.name} (${formatObjective(one)})`)),
   );
-  if (missed.length === 0) return `The SLO of ${names} holds up to that load.`;
+  if (missed.length === 0) {
+    if (searches.every(({ slo, saturation }) => TOLERANCE * slo.low >= saturation.low && slo.low > 0))
+      return `The SLO of ${names} holds up to that load.`;
+    const { low } = unionOf(searches.map((one) => one.slo));
+    return low === 0
+      ? `The runs are too short to decide whether the SLO of ${names} holds.`
+      : `The SLO of ${names} holds up to at least ${formatLoad(low, low, projection.plan)}.`;
+  }
   // For a seed that meets the SLO throughout, the saturation is the end of the service that the SLO describes.
   const slo = unionOf(
     searches.map((one) => ({ ...one.slo, high: Math.min(one.slo.high, one.saturation.high) })),
@@ -200,9 +235,7 @@ function compareWithEstimate(
       `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries and uneven load"}, so the table is too optimistic.`,
     ];
   if (TOLERANCE * to < low)
-    return [
-      `The simulation sustains more than the first estimated limit, ${estimate}, so the table is too pessimistic.`,
-    ];
+    return [`The simulation sustains more than the first estimated limit, ${estimate}.`];
   if (high === Infinity) return [`The first estimated limit, ${estimate}, was not reached in simulation.`];
   if (from > high || to < low)
     return [

@@ -60,6 +60,7 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
     .filter(({ harms }) => harms.length > 0)
     .sort((a, b) => Number(isLasting(b)) - Number(isLasting(a)));
   const harmless = complete.filter(({ harms }) => harms.length === 0);
+  const open = harmless.filter(isOpen);
   const entries: Entry[] = [];
   for (const study of harmful.slice(0, MAX_ENTRIES))
     entries.push({ study, run: runOf(study), ...(await respondTo(context, study, harmless)) });
@@ -83,7 +84,17 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
       ]),
     ),
     ...list([
-      ...named("No significant harm on their own", harmless),
+      ...named(
+        "No significant harm on their own",
+        harmless.filter((one) => !open.includes(one)),
+      ),
+      ...open
+        .slice(0, MAX_ENTRIES)
+        .map(
+          (one) =>
+            `${doc.link(capitalize(one.name), runOf(one))} does no significant harm within the run, but may later. ${escape(describeRecovery(one))}`,
+        ),
+      ...named("Also inconclusive", open.slice(MAX_ENTRIES)),
       ...named("Harmful too, but not analyzed", harmful.slice(MAX_ENTRIES)),
       ...named("Unknown, because the run exceeded `run.limits`", stopped),
       ...(usual === undefined
@@ -101,6 +112,10 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
     ...sections,
   ];
 }
+
+/** Returns whether a failure can cause harm after the end of its run. */
+const isOpen = ({ recovery, onsetUs }: FailureStudy): boolean =>
+  onsetUs !== undefined && recovery !== undefined && recovery.kind !== "recovered";
 
 const isLasting = ({ recovery }: FailureStudy): boolean => recovery?.kind === "not-recovered";
 
@@ -147,11 +162,17 @@ async function respondTo(
 
 function headline(harmful: readonly FailureStudy[], all: readonly FailureStudy[]): string {
   const count = `Of ${pluralize(all.length, "simulated failure")}`;
+  const unknown = all.filter(
+    (one) => !harmful.includes(one) && (one.exceededLimit !== undefined || isOpen(one)),
+  ).length;
+  const caveat = unknown === 0 ? "" : ` For ${unknown}, the run does not tell.`;
   if (harmful.length === 0)
-    return `${count}, **none ${all.some(({ exceededLimit }) => exceededLimit !== undefined) ? "is known to cause" : "causes"} significant harm**.`;
+    return `${count}, **none ${unknown > 0 ? "is known to cause" : "causes"} significant harm**.${caveat}`;
+  if (all.length === 1)
+    return `The simulated failure **causes significant harm${isLasting(all[0]!) ? ", and the system does not recover on its own" : ""}**.`;
   const lasting = harmful.filter(isLasting).length;
   const ending = lasting === 0 ? "" : `, and the system does not recover on its own from ${lasting}`;
-  return `${count}, **${harmful.length} ${harmful.length === 1 ? "causes" : "cause"} significant harm${ending}**.`;
+  return `${count}, **${harmful.length} ${harmful.length === 1 ? "causes" : "cause"} significant harm${ending}**.${caveat}`;
 }
 
 async function entrySection(

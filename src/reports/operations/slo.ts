@@ -35,8 +35,10 @@ interface Group {
   readonly normal: readonly GroupSlo[];
   /** Whether some run ends while the incident still spends budget. */
   readonly isOngoing: boolean;
-  /** Whether the runs have too few random failures to show that the SLO is met. */
-  readonly isUndersampled: boolean;
+  /** Why the runs do not show whether the incident has ended, although no requests are bad at their end. */
+  readonly inconclusive: string | undefined;
+  /** Why the runs of normal operation do not represent a month. They then cannot show that the SLO is met. */
+  readonly tooShort: string | undefined;
 }
 
 const SEEDS = 10;
@@ -118,7 +120,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       groups.map((group) => [
         escape(group.slo.name),
         formatObjective(group.slo),
-        doc.link(formatAttainment(group.normal, group.isUndersampled), normalRun),
+        doc.link(formatAttainment(group.normal, group.tooShort !== undefined), normalRun),
         ...(hasFaults ? [doc.link(formatAttainment(group.runs), run)] : []),
       ]),
     ),
@@ -185,6 +187,15 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
   const isUndersampled = normal[0]!.failureCounts.some(
     (_, at) => sum(normal.map(({ failureCounts }) => failureCounts[at]!)) < MIN_FAILURES,
   );
+  // One run can show a trend by chance.
+  const reasonOfMost = (reasons: readonly (string | undefined)[]): string | undefined => {
+    const given = reasons.filter((reason) => reason !== undefined);
+    return 2 * given.length > reasons.length ? given[0]!.replace(/\.$/, "") : undefined;
+  };
+  const tooShort = isUndersampled
+    ? "they have too few random failures"
+    : reasonOfMost(normal.map(({ unsteady }) => unsteady));
+  const inconclusive = runs[0]!.hasFaults ? reasonOfMost(runs.map((one) => one.inconclusive)) : undefined;
   return Array.from(byName(runs), ([name, own]): Group => {
     const controls = usual.get(name) ?? [];
     // A recovery verdict does not cover the SLO's latency threshold, or a group that the fault has spared.
@@ -193,11 +204,18 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
     const isStillBad = controls.some(({ bad }) => bad > 0)
       ? (finalBadFraction(own)?.low ?? 0) > Math.max(allowed, finalBadFraction(controls)?.high ?? 0)
       : (finalBadFraction(own)?.value ?? 0) > allowed;
+    // They also make most recoveries inconclusive, so that verdict then counts only if the incident has not yet shown.
+    const [bad, usualBad] = [own, controls].map((some) => sum(some.map((one) => one.bad))) as [
+      number,
+      number,
+    ];
+    const hasShown = usualBad > 0 && bad - usualBad > 4 * Math.sqrt(usualBad);
     return {
       slo: own[0]!,
       runs: own,
       normal: controls,
-      isUndersampled,
+      tooShort,
+      inconclusive: hasShown ? undefined : inconclusive,
       isOngoing: isStillBad || own.some(({ undecided }) => undecided > 0),
     };
   }).sort(
@@ -242,7 +260,7 @@ function formatDays(us: number): string {
 /** Returns the attainment of some runs and whether it reaches the target, which is unknown if the interval contains it. */
 function attainmentOf(
   runs: readonly GroupSlo[],
-  isUndersampled = false,
+  isTooShort = false,
 ): {
   estimate: SampleMean;
   text: string;
@@ -268,7 +286,7 @@ function attainmentOf(
       ? "No request completed"
       : formatEstimate({ value, low, high }, (one) => formatAvailability(one, decimals));
   const isMet =
-    !isUndersampled &&
+    !isTooShort &&
     low >= target - 1e-9 &&
     good > 0 &&
     runs.every((one) => one.undecided === 0 || one.verdict === "met");
@@ -282,34 +300,35 @@ function attainmentOf(
   };
 }
 
-function formatAttainment(runs: readonly GroupSlo[], isUndersampled = false): string {
+function formatAttainment(runs: readonly GroupSlo[], isTooShort = false): string {
   if (runs.length === 0) return "No requests";
-  const { text, verdict } = attainmentOf(runs, isUndersampled);
+  const { text, verdict } = attainmentOf(runs, isTooShort);
   return `${text}: ${{ met: "above target", missed: "below target", undecided: "undecided" }[verdict]}`;
 }
 
 /** Returns the part of the budget that a whole month at the attainment of normal operation would use. */
-function formatSteadyUse({ normal: runs, isUndersampled }: Group): string {
-  if (isUndersampled || runs.some(({ verdict }) => verdict === "undecided")) return "unknown";
+function formatSteadyUse({ normal: runs, tooShort }: Group): string {
+  if (tooShort !== undefined || runs.some(({ verdict }) => verdict === "undecided")) return "unknown";
   const { value, low = value, high = value } = attainmentOf(runs).estimate;
   return formatEstimate({ value, low: high, high: low }, (good) =>
     percent((1 - good) / (1 - runs[0]!.target)),
   );
 }
 
-function formatUse({ runs, isOngoing }: Group): string {
+function formatUse({ runs, isOngoing, inconclusive }: Group): string {
   if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
-  return `${isOngoing ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
+  return `${isOngoing || inconclusive !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
-function formatIncidents({ runs, normal, isOngoing, isUndersampled }: Group): string {
+function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort }: Group): string {
   if (normal.length === 0) return "unknown, because the group has no normal traffic";
-  if (isUndersampled) return "unknown";
+  if (tooShort !== undefined) return "unknown";
   const left = 1 - mean(normal.map(burnRateOf));
   if (left <= 0) return "none";
   if (normal.some(({ verdict }) => verdict === "undecided")) return "unknown";
   if (isOngoing) return "unknown, because the incident outlasts the run";
+  if (inconclusive !== undefined) return "unknown, because the incident may outlast the run";
   const added = meanOf(runs.map((one, at) => one.budgetUsed - (normal[at]?.budgetUsed ?? 0)));
   const { value, low = value, high = value } = added;
   const count = (used: number): string => groupDigits(Math.floor(left / used));
@@ -320,7 +339,8 @@ function formatIncidents({ runs, normal, isOngoing, isUndersampled }: Group): st
 function headline(group: Group, runs: readonly SloRun[]): string {
   const { hasFaults, timesUs, failureCounts } = runs[0]!;
   const subject = `${group.slo.name} (SLO: ${formatObjective(group.slo)})`;
-  const usual = group.normal.length === 0 ? undefined : attainmentOf(group.normal, group.isUndersampled);
+  const usual =
+    group.normal.length === 0 ? undefined : attainmentOf(group.normal, group.tooShort !== undefined);
   const isRandom = failureCounts.length > 0;
   const condition = isRandom ? "With the random failures" : "Without faults";
   const steady = {
@@ -332,17 +352,24 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   const opening =
     (usual === undefined ? `${subject} sends requests only during the incident.` : steady[usual.verdict]) +
     (monthly === "unknown" ? "" : ` Normal operation uses ${monthly} of its error budget each month.`) +
-    (group.isUndersampled
-      ? " The runs have too few random failures to represent a month, so they need to be longer."
-      : "");
+    (group.tooShort === undefined ? "" : ` The runs do not represent a month: ${group.tooShort}.`);
   if (!hasFaults) return opening;
-  const ending = group.isOngoing ? ", and is not over when the run ends" : "";
+  const ending = group.isOngoing
+    ? ", and is not over when the run ends"
+    : group.inconclusive === undefined
+      ? ""
+      : `, and may use more later: ${group.inconclusive}`;
   const fired = BURN_ALERTS.filter((_, at) => runs.some(({ alerts }) => alerts[at]!.hasFired)).map(
     ({ name }) => name,
   );
   const alerts =
     fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
   return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}`;
+}
+
+/** Returns whether some runs spend the error budget significantly faster than a burn rate. */
+function isBurning(runs: readonly GroupSlo[], burnRate: number): boolean {
+  return runs.length > 0 && (meanOf(runs.map(burnRateOf)).low ?? mean(runs.map(burnRateOf))) > burnRate;
 }
 
 function alertTable(
@@ -359,7 +386,9 @@ function alertTable(
       delaysUs.length < fired.length
         ? "Fires, but not always because of a fault"
         : fired.length === 0
-          ? "Does not fire"
+          ? groups.some(({ normal }) => isBurning(normal, burnRate))
+            ? "Not within the run, but continuously in normal operation"
+            : "Does not fire"
           : `${formatEstimate(meanOf(delaysUs), formatTime)} after the fault`;
     const share = fired.length % runs.length === 0 ? "" : `, in ${fired.length} of ${runs.length} runs`;
     return [

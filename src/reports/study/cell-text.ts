@@ -1,6 +1,7 @@
 /** The text of a study's matrix, which the CLI, the web app and the reports share. */
 import { formatList, formatNumber, formatTime, pluralize, toPercent } from "../../base/index.ts";
 import {
+  cellSettingsOf,
   isBinary,
   type Observation,
   type Outcome,
@@ -16,7 +17,7 @@ import type { RunRef } from "../document.ts";
 
 /** Returns the run of a cell that has the given index among its seeds. */
 export function runOf({ plan }: StudyResult, candidate: number, scenario: number, index: number): RunRef {
-  return { set: plan.cells[candidate]![scenario]!.set, seed: String(index + 1), atUs: 0 };
+  return { set: cellSettingsOf(plan, candidate, scenario), seed: String(index + 1), atUs: 0 };
 }
 
 /** Returns the mean of a criterion and its confidence interval, such as `25.1 ms` and `24.2 to 26.0`. Either can be missing. */
@@ -65,7 +66,8 @@ export function formatStatus({ status, observations }: Outcome): string {
 /** Compares an outcome with the best one, such as `within the noise of async`. It is empty if nothing is known. */
 export function formatVersusBest(column: StudyColumn, { versusBest }: RankedOutcome): string {
   if (versusBest === undefined) return "";
-  const { name, order, difference } = versusBest;
+  const { order, difference } = versusBest;
+  const name = `"${versusBest.name}"`;
   if (order === "unknown" || order === "better") return "";
   if (order !== "worse") return `${order === "same" ? "the same as" : "within the noise of"} ${name}`;
   if (difference === undefined || isBinary(column)) return `worse than ${name}`;
@@ -107,8 +109,12 @@ export function describeScenario({
 }
 
 /** States the number of runs and the confidence level. */
-export function describeMethod({ seeds, confidence }: StudyResult): string {
-  return seeds === 1
-    ? "Each value is from one run, so it has no confidence interval."
-    : `Each value is the mean of ${seeds} runs with the same seeds for all designs, with its ${toPercent(confidence)}% confidence interval. A value without an interval was the same in every run.`;
+export function describeMethod({ seeds, confidence, columns }: StudyResult): string {
+  const method =
+    seeds === 1
+      ? "Each value is from one run, so it has no confidence interval."
+      : `Each value is the mean of ${seeds} runs with the same seeds for all designs, with its ${toPercent(confidence)}% confidence interval. A value without an interval was the same in every run.`;
+  return columns.some(({ metric }) => /^\S*cost(?: |$)/.test(metric ?? ""))
+    ? `${method} Costs are per month.`
+    : method;
 }

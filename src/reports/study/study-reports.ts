@@ -1,12 +1,21 @@
 /** The two reports of a study: its result, and a decision record in the format of MADR 4.0 (adr.github.io/madr). */
-import { formatList, formatSettingLabel, formatWordList, groupBy, shorten } from "../../base/index.ts";
+import {
+  formatList,
+  formatSettingLabel,
+  formatWordList,
+  groupBy,
+  InvalidInputError,
+  shorten,
+} from "../../base/index.ts";
 import {
   checksOf,
+  MAX_STUDY_SEEDS,
   Study,
   studyJobs,
   type CandidateResult,
   type StudyResult,
 } from "../../experiments/index.ts";
+import { describeAssumptions } from "../../scenario/index.ts";
 import type { ReportContext } from "../context.ts";
 import { blank, escape, prose, list, table, type ReportDocument } from "../document.ts";
 import {
@@ -34,7 +43,7 @@ export async function writeTradeoffs(context: ReportContext): Promise<string[]> 
     ...list(result.candidates.map((one) => `**${escape(one.name)}:** ${escape(describeCandidate(one))}`)),
     ...evidence(doc, result, findings),
     ...section("Risks", riskList(doc, result, findings.risks)),
-    ...section("Limits of this study", list(findings.notes.map(prose))),
+    ...limitsSection(context, findings),
     blank("Which risks are acceptable, and which qualities that were not simulated affect the choice?"),
   ];
 }
@@ -98,17 +107,28 @@ export async function writeAdr(context: ReportContext): Promise<string[]> {
     ]),
     "## More Information",
     ...evidence(doc, result, findings),
-    ...section("Limits of this study", list(findings.notes.map(prose))),
+    ...limitsSection(context, findings),
   ];
 }
 
-async function runStudy({ subject, host, doc }: ReportContext): Promise<StudyResult> {
-  const study = new Study();
+async function runStudy({ subject, host, doc, options }: ReportContext): Promise<StudyResult> {
+  const seeds = options.seeds === undefined ? undefined : Number(options.seeds);
+  if (seeds !== undefined && !(Number.isInteger(seeds) && seeds >= 1 && seeds <= MAX_STUDY_SEEDS)) {
+    const problem = `the number of seeds must be a whole number from 1 to ${MAX_STUDY_SEEDS}`;
+    throw new InvalidInputError([{ file: "--seeds", line: 0, column: 0, problem, found: options.seeds! }]);
+  }
+  const study = new Study({ seeds });
   await host.run(study, studyJobs(subject.source), "Running the study");
   const result = study.result()!;
   const observations = result.candidates.flatMap(({ runs }) => runs.flat());
   if (observations.some(({ exceededLimit }) => exceededLimit !== undefined)) doc.markIncomplete();
   return result;
+}
+
+/** Every report ends with its assumed settings, so this section does not repeat them. */
+function limitsSection({ assumedSettings }: ReportContext, { notes }: StudyFindings): string[] {
+  const repeated = describeAssumptions(assumedSettings);
+  return section("Limits of this study", list(notes.filter((note) => !repeated.includes(note)).map(prose)));
 }
 
 function describeCandidate({ description, set }: CandidateResult): string {
@@ -199,7 +219,7 @@ function argumentsOf(
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;
     const order = outcome.versusBest?.order;
     if (outcome.status === "met" && candidates.some((other) => other.outcomes[at]!.status === "missed"))
-      return `Good, because it meets ${escape(columnLabel(result, column))} with ${value}${order === "worse" ? `, although that is ${versus}` : ""}.`;
+      return `Good, because it meets the requirement ${escape(columnLabel(result, column))}, with ${value}${order === "worse" ? `, although that is ${versus}` : ""}.`;
     if (order === "worse")
       return `${outcome.status === "met" ? "Neutral" : "Bad"}, because ${label} is ${value}, which is ${versus}${outcome.status === "met" ? " but meets the requirement" : ""}.`;
     return order === "noise" ? `Neutral, because ${label} is ${value}, which is ${versus}.` : [];

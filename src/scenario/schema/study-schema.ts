@@ -71,5 +71,8 @@ export const studySchema = z.strictObject({
   decision: label
     .optional()
     .describe("The chosen candidate. `lightcone study` then fails unless it meets every requirement."),
+  cell: description.describe(
+    "Set by the link to one of the study's runs. The study then refuses to start, because that run's settings would apply to every candidate.",
+  ),
   seeds: wholeNumber(1, MAX_STUDY_SEEDS).prefault(10).describe("Runs per candidate and quality scenario."),
 });

@@ -41,14 +41,24 @@ export function assumedSettingsOf(scenario: Scenario): AssumedSetting[] {
 }
 
 export function assumptionWarnings(scenario: Scenario): string[] {
-  const open = assumedSettingsOf(scenario);
+  const missing = Object.keys(scenario.document.assumptions ?? {}).filter(
+    (setting) => valueOf(scenario.original, setting) === undefined,
+  );
+  return [
+    ...describeAssumptions(assumedSettingsOf(scenario)),
+    ...missing.map(
+      (setting) =>
+        `\`assumptions\` lists \`${setting}\`, which the scenario does not set. Correct the path, or delete the entry.`,
+    ),
+  ];
+}
+
+/** Returns a sentence for each assumption that matters, and one or two for the rest. */
+export function describeAssumptions(open: readonly AssumedSetting[]): string[] {
   const listOf = (some: readonly Assumption[]): string =>
     formatList(some.map(({ setting }) => `\`${setting}\``));
   const unranked = open.filter(({ effect }) => effect === undefined);
   const harmless = open.filter(({ effect }) => effect === NO_EFFECT);
-  const missing = Object.keys(scenario.document.assumptions ?? {}).filter(
-    (setting) => valueOf(scenario.original, setting) === undefined,
-  );
   return [
     ...open
       .filter(({ effect = NO_EFFECT }) => effect !== NO_EFFECT)
@@ -64,9 +74,5 @@ export function assumptionWarnings(scenario: Scenario): string[] {
       : [
           `Also assumes ${pluralize(harmless.length, "setting")} that did not matter as imported, but can after a change or another fault: ${listOf(harmless)}.`,
         ]),
-    ...missing.map(
-      (setting) =>
-        `\`assumptions\` lists \`${setting}\`, which the scenario does not set. Correct the path, or delete the entry.`,
-    ),
   ];
 }

@@ -129,7 +129,10 @@ function Imported({ read }: { readonly read: ImportedSystem }): ReactNode {
     <>
       <section className="import-result" aria-label="Predictions">
         <div aria-live="polite">
-          <h2>{ranking?.predictions[0] ?? "Simulating the assumptions…"}</h2>
+          <h2>
+            {ranking?.predictions[0] ??
+              (review.phase === "running" ? "Simulating the assumptions…" : "No predictions yet")}
+          </h2>
           <p className="second">{ranking?.predictions.slice(1).join(" ")}</p>
           {fit?.caution !== undefined && (
             <p>

@@ -149,7 +149,9 @@ function initialView(route: RunRoute, { position, urlParams, lesson }: OpenReque
     return { ...view, workspace: "edit", editor: "yaml" };
   if (position === undefined && lesson !== undefined) return { ...view, workspace: "lesson" };
   const { workspace } = viewOf("workspace" in route ? { workspace: route.workspace } : {});
-  return workspace === undefined ? view : { ...view, workspace };
+  return workspace === undefined
+    ? view
+    : { ...view, workspace, ...("report" in route && { report: route.report }) };
 }
 
 /** Opens the lesson and restores the user's previous answer, if any. A link to a later step skips the question. */

@@ -79,7 +79,9 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
   const open: OpenRun = (run, description) =>
     void from.hashOf(run.set, run.seed).then((hash) => visitRun(hash, description));
   const openReport = async (): Promise<void> =>
-    goTo(`${withWorkspaceTab(await from.hashOf([]), "report")}&report=adr`);
+    goTo(
+      `${withWorkspaceTab(await from.hashOf([]), "report")}&report=adr${seeds === undefined ? "" : encodeURIComponent(`;seeds=${seeds}`)}`,
+    );
   return (
     <main className="study">
       {result?.plan.question !== undefined && <p className="experiment-lead">{result.plan.question}</p>}

@@ -30,7 +30,7 @@ export type Route =
   | { readonly page: "course"; readonly packed: string; readonly isEditing?: boolean }
   | { readonly page: "history"; readonly packed: string }
   | { readonly page: "new"; readonly template: string }
-  | { readonly page: "link"; readonly packed: string; readonly workspace?: string }
+  | { readonly page: "link"; readonly packed: string; readonly workspace?: string; readonly report?: string }
   | { readonly page: "saved"; readonly id: string; readonly workspace?: string }
   | { readonly page: "exercise"; readonly id: string }
   | { readonly page: "unknown"; readonly path: string };
@@ -163,7 +163,8 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
   const [, kind, rest = ""] = /^(run|lesson|x|saved|class|course|exercise|history)\/?(.*)$/.exec(path) ?? [];
   const workspace = kind === "lesson" ? kind : new URLSearchParams(query).get("workspace");
   const tab = workspace === null ? {} : { workspace };
-  if (kind === "x") return { page: "link", packed: rest, ...tab };
+  const report = new URLSearchParams(query).get("report");
+  if (kind === "x") return { page: "link", packed: rest, ...tab, ...(report !== null && { report }) };
   if (kind === "class") return { page: kind, added: rest };
   if (kind === "course" && query === "edit") return { page: kind, packed: rest, isEditing: true };
   if (kind === "course" || kind === "history") return { page: kind, packed: rest };
