@@ -66,7 +66,8 @@ export function operationOf({ name, attributes }: RawSpan): string {
 }
 
 /** Returns whether an operation only reads, if it starts with an HTTP method or a database command that tells. */
-export function isRead([first = ""]: readonly string[]): boolean | undefined {
+export function isRead(words: readonly string[]): boolean | undefined {
+  const first = words.find((word) => word !== "SQL") ?? "";
   if (/^(?:GET|HEAD|SELECT|MGET)$/i.test(first)) return true;
   return /^(?:POST|PUT|PATCH|DELETE)$/i.test(first) ? false : undefined;
 }

@@ -110,7 +110,7 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
             " Raise `run.limits`.",
         ]),
     ...figure(projection, simulated),
-    ...resourceTable(projection),
+    ...resourceTable(projection, context.assumedSettings),
     "## Assumptions",
     ...list(assumptions(projection)),
     ...(growth.value === undefined
@@ -245,10 +245,18 @@ function compareWithEstimate(
   return [`The simulation confirms the ${isSame ? "" : "load of the "}first estimated limit: ${estimate}.`];
 }
 
-function resourceTable({ doc, plan, growth, today }: Projection): string[] {
+function resourceTable(
+  { doc, plan, growth, today }: Projection,
+  assumed: ReportContext["assumedSettings"],
+): string[] {
   const rows = plan.resources.slice(0, MAX_ROWS).map((row) => {
     const { utilization, limit, isMeasured, includesWaiting } = row;
-    const marks = [isMeasured && "measured", includesWaiting === true && "blocking"]
+    const isAssumed = assumed.some(({ setting }) => setting === `services.${row.system}.${row.resource}`);
+    const marks = [
+      isAssumed && "assumed limit",
+      isMeasured && "measured",
+      includesWaiting === true && "blocking",
+    ]
       .filter(Boolean)
       .join(", ");
     const name = escape(nameOf(row) + (marks === "" ? "" : `, ${marks}`));
