@@ -54,7 +54,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
     return {
       runs: this.#runs,
       expected:
-        3 +
+        5 +
         3 * (this.#runs === 0 ? TYPICAL_ASSUMPTIONS : this.#plan.assumptions.length) -
         2 * this.#effects.size,
     };
@@ -111,6 +111,17 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
     )) as readonly Prediction[];
     for (const [at, one] of rest.entries())
       this.#compare(one, others[at]!, changed, "and with all other alternatives, ");
+    // Alternatives can cancel out, so the range needs those that lower the predictions together, and those that raise them.
+    const extremes = [1, -1].map((sign) =>
+      all.filter((_, at) => {
+        const { step = 0, capacity } = alone[at]!;
+        return sign * (step - (assumed.step ?? 0) || capacity - assumed.capacity) <= 0;
+      }),
+    );
+    variants.push(
+      ...others,
+      ...((yield extremes.map((some) => jobOf(some, assumed))) as readonly Prediction[]),
+    );
     const knowsRecovery = (assumed.step ?? -Infinity) >= MIN_STEP;
     const range = [-5, 5].map((steps) =>
       this.#formatLoad(loadFactorOf((assumed.step ?? 0) + steps)).replaceAll(",", ""),
@@ -153,13 +164,22 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
     ];
     return [
       `As imported, ${describe(assumed)}.`,
-      ...(knowsRecovery && loadFactorOf(assumed.step! + MIN_STEPS) <= 1
-        ? [
-            `The recorded load of ${this.#formatLoad(1)} is above that threshold, so a short stall can cause a lasting outage.`,
-          ]
-        : []),
-      ...(ranges.length === 0 ? [] : [`Other values that the evidence allows give ${ranges.join(" and ")}.`]),
+      ...(this.#plan.rates.length === 0
+        ? []
+        : [
+            knowsRecovery && loadFactorOf(assumed.step! + MIN_STEPS) <= 1
+              ? `The recorded load of ${this.#formatLoad(1)} is above that threshold, so a short stall can cause a lasting outage.`
+              : `The recorded load is ${this.#formatLoad(1)}.`,
+          ]),
+      ...(ranges.length === 0
+        ? []
+        : [
+            `The alternatives that were tried give ${ranges.join(" and ")}. The evidence allows other values too.`,
+          ]),
       scope,
+      ...(this.#plan.rates.length > 1
+        ? ["Each load is the total of all client groups, in their recorded proportions."]
+        : []),
     ];
   }
 

@@ -1,6 +1,6 @@
-/** Finds clocks that were set back during a recording, so that requests from different times appear to overlap. */
-import { groupBy } from "../../base/index.ts";
-import { requestsOf, type Request, type Service } from "./requests.ts";
+/** Aligns the clocks of processes, and finds those that were set back, so that requests from different times appear to overlap. */
+import { addToGroup, groupBy, percentile } from "../../base/index.ts";
+import { endpointsOf, requestsOf, type Request, type Service } from "./requests.ts";
 
 /** Offsets between two clocks count as equal within this time. */
 const MIN_STEP_US = 100_000;
@@ -14,6 +14,52 @@ const isTimed = ({ source, hasClientSpan, topic, outcome }: Request): boolean =>
 /** A server span lies within its client span, so the offset of its clock is between these bounds (Cristian 1989). */
 const lowOf = (call: Request): number => Math.min(call.startUs - call.sentUs, call.endUs - call.receivedUs);
 const highOf = (call: Request): number => Math.max(call.startUs - call.sentUs, call.endUs - call.receivedUs);
+
+/** Returns the process whose clock gave a request's `startUs` and `endUs`. */
+const clockOf = ({ source, instance, caller }: Request): number =>
+  source === "client" || source === "lost" ? caller!.instance : instance;
+
+/** Smaller offsets hardly change a rate. */
+const MIN_OFFSET_US = 1e6;
+
+/** Removes large constant offsets, which would make replicas seem to serve their requests in different periods. */
+export function alignProcesses(services: readonly Service[]): void {
+  const endpoints = endpointsOf(services);
+  const isFar = (call: Request): boolean =>
+    isTimed(call) && Math.abs(lowOf(call)) > MIN_OFFSET_US && Math.abs(highOf(call)) > MIN_OFFSET_US;
+  if (!endpoints.some(({ requests }) => requests.some(isFar))) return;
+  const all = services.flatMap(requestsOf);
+  const links = new Map<number, (readonly [other: number, aheadUs: number])[]>();
+  for (const [server, received] of groupBy(all.filter(isTimed), ({ instance }) => instance))
+    for (const [client, own] of groupBy(received, ({ caller }) => caller!.instance)) {
+      const offsetsUs = Float64Array.from(own, (call) => (lowOf(call) + highOf(call)) / 2).sort();
+      const aheadUs = Math.round(percentile(offsetsUs, 0.5));
+      addToGroup(links, client, [server, Math.abs(aheadUs) > MIN_OFFSET_US ? aheadUs : 0]);
+      addToGroup(links, server, [client, Math.abs(aheadUs) > MIN_OFFSET_US ? -aheadUs : 0]);
+    }
+  const shiftsUs = new Map<number, number>();
+  for (const first of links.keys()) {
+    if (shiftsUs.has(first)) continue;
+    const aheadsUs = new Map([[first, 0]]);
+    for (const [instance, ownUs] of aheadsUs)
+      for (const [other, us] of links.get(instance)!)
+        if (!aheadsUs.has(other)) aheadsUs.set(other, ownUs + us);
+    // Most clocks are taken to be right.
+    const usualUs = percentile(Float64Array.from(aheadsUs.values()).sort(), 0.5);
+    for (const [instance, us] of aheadsUs) shiftsUs.set(instance, usualUs - us);
+  }
+  const shiftOf = (request: Request): number => shiftsUs.get(clockOf(request)) ?? 0;
+  for (const request of all) {
+    const [ownUs, callerUs] = [request, request.hasClientSpan ? request.caller! : request].map(shiftOf) as [
+      number,
+      number,
+    ];
+    request.startUs += ownUs;
+    request.endUs += ownUs;
+    request.sentUs += callerUs;
+    request.receivedUs += callerUs;
+  }
+}
 
 /** Sets `isMistimed`, and returns the services that have such requests. */
 export function markClockSteps(services: readonly Service[]): Service[] {
@@ -55,10 +101,10 @@ export function markClockSteps(services: readonly Service[]): Service[] {
   return services.filter((service) => {
     const requests = requestsOf(service);
     for (const request of requests) {
-      const { instance, startUs, endUs, caller } = request;
-      request.isMistimed = (
-        repeated.get(instance < 0 ? (caller?.instance ?? instance) : instance) ?? []
-      ).some(([fromUs, toUs]) => endUs >= fromUs && startUs <= toUs);
+      const { startUs, endUs } = request;
+      request.isMistimed = (repeated.get(clockOf(request)) ?? []).some(
+        ([fromUs, toUs]) => endUs >= fromUs && startUs <= toUs,
+      );
     }
     return requests.some(({ isMistimed }) => isMistimed);
   });

@@ -106,12 +106,14 @@ export function addressOf({ attributes, kind }: RawSpan): string {
   );
 }
 
+/** Returns the kind of database that a span calls, such as `postgresql`. */
+export const productOf = (attributes: Attributes): string | undefined =>
+  firstOf(attributes, "db.system.name", "db.system", "db.type");
+
 /** Returns the name of the system that a span calls, or of its topic or queue. It is empty if the span has none. */
 export function peerOf({ attributes, kind }: RawSpan): string {
   if (kind === "client")
-    return (
-      firstOf(attributes, "peer.service", "service.peer.name", "db.system.name", "db.system", "db.type") ?? ""
-    );
+    return firstOf(attributes, "peer.service", "service.peer.name") ?? productOf(attributes) ?? "";
   if (kind !== "producer" && kind !== "consumer") return "";
   const topic = firstOf(
     attributes,
@@ -128,8 +130,15 @@ export function peerOf({ attributes, kind }: RawSpan): string {
     .replaceAll(/[^.:/_-]+/g, (word) => (ID.test(word) || TOKEN.test(word) ? ID_PLACEHOLDER : word));
 }
 
-/** Returns the fraction of traces that were recorded, if a span states it, as the root spans of Jaeger's clients do. */
+/**
+ * Returns the fraction of traces that were recorded, if a span states it: in the tags of Jaeger's clients, or as the
+ * rejection threshold in OpenTelemetry's trace state, which is a hexadecimal fraction.
+ */
 export function samplingRateOf({ attributes }: RawSpan): number | undefined {
+  const threshold = /(?:^|,)\s*ot=(?:[^,]*;)?th:([\da-f]{1,14})\b/.exec(
+    attributes.get("w3c.tracestate") ?? "",
+  )?.[1];
+  if (threshold !== undefined) return 1 - Number.parseInt(threshold, 16) / 16 ** threshold.length;
   const rate =
     attributes.get("sampler.type") === "probabilistic" ? Number(attributes.get("sampler.param")) : NaN;
   return rate > 0 && rate <= 1 ? rate : undefined;

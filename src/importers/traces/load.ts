@@ -56,7 +56,7 @@ export function inferLoad(
     some.filter(({ outage }) => outage === undefined).length;
   const recording = recordings.reduce((best, one) => (scoreOf(one) > scoreOf(best) ? one : best));
   const [fromUs, toUs] = [recording[0]!.startUs, recording.at(-1)!.startUs];
-  const endUs = recording.reduce((latest, entry) => Math.max(latest, entry.endUs), 0);
+  const endUs = recording.reduce((latest, entry) => Math.max(latest, entry.endUs), fromUs);
   const weightOf = (entry: Request): number => 1 / (samplingRate ?? samplingRates.get(entry) ?? 1);
   const hasRate = recording.length >= MIN_REQUESTS && toUs > fromUs;
   const total = sum(entries.map(weightOf));

@@ -339,8 +339,16 @@ class ManifestMerger {
     );
     if (services.size === 0 || services.has(undefined))
       this.#ignore("no service in the traces has their name", manifest, "a destination");
+    const { gateways } = manifest.spec;
+    const isInMesh = !Array.isArray(gateways) || gateways.length === 0 || gateways.includes("mesh");
     for (const service of services)
-      for (const caller of service?.callers ?? []) this.#mergePolicy(caller, service!, policy, manifest);
+      for (const caller of service?.callers ?? []) {
+        const label = this.#model.services.find(({ name }) => name === caller)?.label;
+        // Without `mesh`, a route applies only to requests that enter through a gateway.
+        if (isInMesh || label === undefined || /ingress|istio/i.test(label))
+          this.#mergePolicy(caller, service!, policy, manifest);
+        else this.#ignore(`their \`gateways\` do not cover calls from ${caller}`, manifest);
+      }
   }
 
   /** A route replaces what is assumed or a lower bound. What the traces measured stays, because it may be the application's own. */

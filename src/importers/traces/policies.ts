@@ -174,7 +174,7 @@ const tightTimeoutOf = (slowestUs: number): string =>
 
 /** The policy of calls of which none has failed. Such calls say nothing about retries. */
 export function unknownPolicyOf(slowestUs: number): Finding {
-  const timeout = unknownTimeoutOf(slowestUs, "never fired");
+  const timeout = unknownTimeoutOf(slowestUs);
   const maxAttempts: Finding = { value: 1, basis: "lower bound", detail: "no call failed", alternative: 3 };
   return {
     value: { timeout: timeout.value },
@@ -188,11 +188,11 @@ export function unknownPolicyOf(slowestUs: number): Finding {
   };
 }
 
-function unknownTimeoutOf(slowestUs: number, reason: string): Finding {
+function unknownTimeoutOf(slowestUs: number): Finding {
   return {
     value: longTimeoutOf(slowestUs),
     basis: "assumed",
-    detail: `${reason}; lower bound ${formatMeasured(slowestUs)}`,
+    detail: `never fired; lower bound ${formatMeasured(slowestUs)}`,
     alternative: tightTimeoutOf(slowestUs),
   };
 }
@@ -302,11 +302,15 @@ function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
     const isSharp = percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * firedUs + toleranceUs;
     if (isSharp && later <= mayBeLater)
       return measured(formatMeasured(timeoutUs), `fired ${pluralize(times.length, "time")}`);
+    const when = isSharp ? formatMeasured(timeoutUs) : "different times";
+    return {
+      value: longTimeoutOf(slowestOf(attempts)),
+      basis: "assumed",
+      detail: `calls were abandoned after ${when}, but some took ${formatMeasured(slowestOf(attempts))}`,
+      alternative: isSharp ? formatMeasured(timeoutUs) : tightTimeoutOf(slowestOf(attempts)),
+    };
   }
-  return unknownTimeoutOf(
-    slowestOf(attempts),
-    times.length === 0 ? "never fired" : "calls were abandoned after different times",
-  );
+  return unknownTimeoutOf(slowestOf(attempts));
 }
 
 /** The failures of the scenario format that each outcome stands for. */

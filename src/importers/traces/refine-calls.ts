@@ -1,6 +1,6 @@
 /** Classifies the calls of a graph: timeouts, outages, background calls, retries and recursion. */
 import { formatList, groupBy, groupDigits, percentile, pluralize, sum } from "../../base/index.ts";
-import { markClockSteps } from "./clock-steps.ts";
+import { alignProcesses, markClockSteps } from "./clock-steps.ts";
 import { callTimeOf, linkRetries, markOutages, markTimeouts, sortedOf } from "./policies.ts";
 import {
   callsOf,
@@ -27,6 +27,7 @@ export const attemptsByCaller = (service: Service): Map<Service, Request[]> =>
 
 /** Classifies the calls, adds to the graph's notes, and returns the services that reject requests under load. */
 export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Service, Shedding> {
+  alignProcesses(services);
   for (const service of services)
     for (const attempts of attemptsByCaller(service).values()) markTimeouts(attempts);
   const late = services.flatMap((service) => {
@@ -162,7 +163,7 @@ function alignClocks({ calls, startUs, endUs }: Request): void {
   for (const own of groupBy(foreign, ({ instance }) => instance).values()) {
     const [fromUs, toUs] = [
       own[0]!.sentUs,
-      own.reduce((latest, call) => Math.max(latest, call.receivedUs), 0),
+      own.reduce((latest, call) => Math.max(latest, call.receivedUs), -Infinity),
     ];
     const slackUs = endUs - startUs - (toUs - fromUs);
     if (fromUs >= startUs && (toUs <= endUs || slackUs < 0)) continue;

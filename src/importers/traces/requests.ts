@@ -22,13 +22,13 @@ export interface Endpoint {
 export interface Request {
   endpoint: Endpoint;
   /** The index of the process that served it, or -1 if no span says. */
-  readonly instance: number;
+  instance: number;
   /**
    * The span behind `startUs` and `endUs`. `client` is a call to a system that records no spans. `root` is a span that
    * served no caller. With `lost`, the server's span is missing, so only the caller's view is known.
    */
   readonly source: "server" | "client" | "root" | "lost";
-  readonly startUs: number;
+  startUs: number;
   endUs: number;
   readonly hasFailed: boolean;
   /** The time that it waited for a slot or a lock after `startUs`. */
@@ -68,6 +68,8 @@ export interface CallGraph {
 const COARSE_TOLERANCE_US = 1_500;
 const FINE_TOLERANCE_US = 20;
 const NO_ROW = -1;
+/** With more addresses, the databases of one kind count as the nodes of one cluster. */
+const MAX_DATABASES = 8;
 
 const isCall = (kind: SpanKind): boolean => kind === "client" || kind === "producer";
 
@@ -119,6 +121,8 @@ class GraphBuilder {
   /** 1 for each row that is a consumer span or has one below it. */
   readonly #hasConsumers: Uint8Array;
   readonly #samplingRates = new Map<Request, number>();
+  /** The addresses of each peer that client spans name. */
+  readonly #addresses = new Map<string, Set<string>>();
   readonly #counts = { skewed: 0, batches: 0, orphans: 0 };
 
   constructor(table: SpanTable) {
@@ -132,6 +136,9 @@ class GraphBuilder {
     for (let row = 0; row < table.length; row++)
       originUs = Math.min(originUs, table.get(row, COLUMN.startUs));
     this.#originUs = originUs;
+    for (const { peer, address } of table.operations.values)
+      if (peer !== "" && address !== "")
+        this.#addresses.set(peer, (this.#addresses.get(peer) ?? new Set()).add(address));
   }
 
   build(): CallGraph {
@@ -157,7 +164,7 @@ class GraphBuilder {
       orphans > 0 &&
         `The parents of ${pluralize(orphans, "request")} are not in the traces. If most requests of an endpoint have none, they count as load from outside.`,
       skewed > 0 &&
-        `The clocks differ: ${pluralize(skewed, "request")} started before being sent. Only durations are compared across processes, so a constant offset has no effect.`,
+        `The clocks differ: ${pluralize(skewed, "request")} started before being sent. Constant offsets are corrected.`,
       batches > 0 &&
         `${pluralize(batches, "consumer span")} handled a batch of messages. Each message is given an equal part of its batch's time.`,
       ...services.flatMap((service) => mergeRareNames(service) ?? []),
@@ -244,6 +251,7 @@ class GraphBuilder {
       words: [],
       isPath: false,
       peer: "",
+      isProduct: false,
       address: "",
     });
     const polls = new Set<number>();
@@ -440,7 +448,7 @@ class GraphBuilder {
 
   /** Adds a call without a server span. Its target is that of similar calls, or else a system that records no spans. */
   #addUnserved(row: number, targets: ReadonlyMap<string, ReadonlyMap<Endpoint, number>>): void {
-    const { kind, words, peer, address } = this.#operationOf(row);
+    const { kind, words, peer, isProduct, address } = this.#operationOf(row);
     const votes = this.#signaturesOf(row)
       .map((signature) => targets.get(signature))
       .find(Boolean);
@@ -455,10 +463,23 @@ class GraphBuilder {
     const host = address.replace(/:\d*$/, "");
     const named = peer || (isForeign ? own : /^[\d.]*$|[:[]|^localhost$/.test(host) ? "" : host);
     // The address keeps unnamed systems apart. `labelOf` removes it, so that it does not enter the scenario.
+    const addresses = this.#addresses.get(peer)?.size ?? 0;
+    const isApart = isProduct && addresses > 1 && addresses <= MAX_DATABASES;
     const name =
-      named === "" || named === this.#owners[row]!.endpoint.service.name ? `external\n${address}` : named;
+      named === "" || named === this.#owners[row]!.endpoint.service.name
+        ? `external\n${address}`
+        : isApart
+          ? `${named}\n${address}`
+          : named;
     const endpoint = this.#endpointOf(name, kind === "producer" ? ["publish"] : words);
-    this.#call(this.#createRequest(row, endpoint, "client"), row, true);
+    const request = this.#createRequest(row, endpoint, "client");
+    // Otherwise, the addresses of one peer are its replicas.
+    if (addresses > 1 && !isApart)
+      request.instance = this.#table.processes.indexOf(`${peer}\n${address}`, {
+        service: peer,
+        instance: address,
+      });
+    this.#call(request, row, true);
   }
 }
 

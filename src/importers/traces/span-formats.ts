@@ -119,6 +119,8 @@ function readOtlpSpan(span: Json): RawSpan {
   const { code, message } = asRecord(span["status"]);
   const startUs = nanosecondsToUs(span["startTimeUnixNano"]);
   const attributes = attributesOf(span["attributes"]);
+  // The exporters for Jaeger and Zipkin write the trace state as this tag.
+  if (span["traceState"]) attributes.set("w3c.tracestate", textOf(span["traceState"]));
   return {
     traceId: idOf(span["traceId"]),
     id: idOf(span["spanId"]),

@@ -8,6 +8,7 @@ import {
   outcomeOf,
   OUTCOMES,
   peerOf,
+  productOf,
   samplingRateOf,
   wordsOf,
 } from "./conventions.ts";
@@ -21,6 +22,8 @@ export interface Operation {
   /** Whether the words come from a URL's path instead of a route. */
   readonly isPath: boolean;
   readonly peer: string;
+  /** Whether `peer` is only the kind of a database, so that different addresses can be different systems. */
+  readonly isProduct: boolean;
   readonly address: string;
 }
 
@@ -94,7 +97,7 @@ export class SpanTable {
         row,
         span.links.map(([traceId, id]) => hashOf(traceId, id)),
       );
-    const rate = samplingRateOf(span);
+    const rate = span.parentId === "" || span.kind === "server" ? samplingRateOf(span) : undefined;
     if (rate !== undefined && rate < 1) this.samplingRates.set(row, rate);
     return row;
   }
@@ -115,6 +118,7 @@ export class SpanTable {
         words,
         isPath: hasPath,
         peer,
+        isProduct: peer === productOf(span.attributes),
         address,
       });
       if (this.#operationCache.size === MAX_CACHED_NAMES) this.#operationCache.clear();

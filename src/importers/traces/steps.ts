@@ -44,6 +44,8 @@ interface Group {
   readonly failedIn: Request[];
   /** The work between consecutive calls. */
   readonly gapsUs: number[];
+  /** For each other group, the number of requests in which its end was the last one before this group's start. */
+  readonly follows: Map<Group, number>;
   /** For each other group, how many requests have both, how many have this one first, and in how many they overlap. */
   readonly pairs: Map<Group, { both: number; first: number; overlapping: number }>;
 }
@@ -69,6 +71,9 @@ const MIN_OVERLAP = 0.15;
 /** Work below this fraction of an endpoint's time gets no step of its own. */
 const MIN_WORK = 0.02;
 
+/** The fraction of an endpoint's requests that can lack a parent without changing the probability of calls to it. */
+const MAX_ORPHANS = 0.02;
+
 /** Fewer requests do not show that a call depends on another. */
 const MIN_FALLBACKS = 5;
 
@@ -90,6 +95,13 @@ const byArrival = (a: Request, b: Request): number => a.instance - b.instance ||
 const workOf = (request: Request): number => Math.max(0, request.endUs - beginOf(request));
 const hasFailedCall = ({ calls }: Request): boolean =>
   calls.some((call) => call.topic === undefined && lastAttemptOf(call).outcome !== "ok");
+/** Returns whether a request makes another call between a failed attempt and its retry. */
+const repeatsOtherCalls = ({ calls }: Request): boolean =>
+  calls.some(
+    ({ retry, receivedUs }) =>
+      retry !== undefined &&
+      calls.some((other) => other.sentUs >= receivedUs && other.receivedUs <= retry.sentUs),
+  );
 const toProbability = (fraction: number): string =>
   formatPercent(Number(fraction.toPrecision(fraction > 0.9 ? 3 : 2)), 6);
 
@@ -206,7 +218,7 @@ class StepBuilder {
     const grouped = this.#groupCalls();
     for (const calls of grouped) this.#compare(calls);
     const groups = [...new Set(grouped.flatMap((calls) => [...calls.keys()]))];
-    const stages = sequenceOf(groups);
+    const stages = sequenceOf(groups, this.caveats);
     const tailsUs = this.#samples.map((request, at) => {
       this.#measureLoops(request, grouped[at]!);
       const fromUs = this.#context.held === undefined ? beginOf(request) : leadEndOf(request);
@@ -218,6 +230,9 @@ class StepBuilder {
       receivedUs - caller!.endUs > this.#context.toleranceUs + (receivedUs - sentUs) / 10;
     const early = this.#samples.filter(({ calls }) => calls.length > 1 && calls.some(isUnawaited));
     if (early.length > MIN_OVERLAP * this.#samples.length) this.caveats.add(QUORUM);
+    const retried = this.#samples.filter(({ calls }) => calls.some(({ retry }) => retry !== undefined));
+    if (2 * retried.filter(repeatsOtherCalls).length > retried.length)
+      this.caveats.add("a retry repeats several calls, but the scenario retries only the one that failed");
     const stepsOf = (): Step[] => [...this.#stepsOf(stages, true), ...this.#work(tailsUs, 1, true)];
     const steps = stepsOf();
     const leftoverUs = this.#leftoverUs;
@@ -266,6 +281,7 @@ class StepBuilder {
             peaks: [],
             failedIn: [],
             gapsUs: [],
+            follows: new Map(),
             pairs: new Map(),
           });
         addToGroup(own, groups.get(key)!, call);
@@ -277,6 +293,20 @@ class StepBuilder {
   /** Counts which groups of one request come first, and which overlap. */
   #compare(calls: Calls): void {
     const entries = [...calls];
+    const endsUs = entries.map(([, own]) =>
+      own.reduce((latest, call) => Math.max(latest, doneAt(call)), -Infinity),
+    );
+    for (const [at, [group, own]] of entries.entries()) {
+      let before = -1;
+      for (let other = 0; other < at; other++)
+        if (
+          endsUs[other]! <= own[0]!.sentUs + this.#context.toleranceUs &&
+          !(endsUs[other]! < endsUs[before]!)
+        )
+          before = other;
+      if (before >= 0)
+        group.follows.set(entries[before]![0], (group.follows.get(entries[before]![0]) ?? 0) + 1);
+    }
     for (const [at, [group, own]] of entries.entries())
       for (const [later, others] of entries.slice(at + 1)) {
         const overlaps = doOverlap(own, others, this.#context.toleranceUs);
@@ -391,6 +421,12 @@ class StepBuilder {
       const { groups, branches, leadsUs, count } = stage;
       const share = count / this.#samples.length;
       const modifier = share >= 1 - this.#context.loss ? undefined : { probability: toProbability(share) };
+      const { requests } = groups[0]!.example.endpoint;
+      if (
+        modifier !== undefined &&
+        requests.filter(({ isOrphan }) => isOrphan).length > MAX_ORPHANS * requests.length
+      )
+        this.caveats.add("a call can seem optional because its client spans were lost");
       const lead = this.#work(leadsUs, share, isSerial);
       if (branches.length === 0) {
         const steps = [...lead, this.#callStep(groups[0]!, isSerial, this.#fallbacks.get(stage))];
@@ -493,7 +529,7 @@ function componentsOf(groups: readonly Group[], isLinked: (one: Group, other: Gr
 }
 
 /** Decomposes groups into a sequence of stages, as a series-parallel order (Valdes, Tarjan and Lawler 1982). */
-function sequenceOf(groups: readonly Group[]): Stage[] {
+function sequenceOf(groups: readonly Group[], caveats: Set<string>): Stage[] {
   const precedes = (one: Group, other: Group): boolean =>
     2 * (one.pairs.get(other)?.first ?? 0) > (one.pairs.get(other)?.both ?? 0);
   const sorted: Group[] = [];
@@ -505,9 +541,18 @@ function sequenceOf(groups: readonly Group[]): Stage[] {
     const stage = { groups: component, leadsUs: [], count: 0 };
     if (component.length === 1) return [{ ...stage, branches: [] }];
     const branches = componentsOf(component, (one, other) => !isParallel(one, other));
-    if (branches.length > 1) return [{ ...stage, branches: branches.map(sequenceOf) }];
+    if (branches.length > 1)
+      return [{ ...stage, branches: branches.map((branch) => sequenceOf(branch, caveats)) }];
+    // Chains that run in parallel have such an order if a call in one always happens to end before a call in another starts.
+    const follows = (one: Group, other: Group): boolean =>
+      2 * (one.follows.get(other) ?? 0) > (one.pairs.get(other)?.both ?? 0);
+    const chains = componentsOf(component, (one, other) => follows(one, other) || follows(other, one));
+    if (chains.length > 1) return [{ ...stage, branches: chains.map((chain) => sequenceOf(chain, caveats)) }];
+    caveats.add("its calls do not form sequences and parallel branches, so some wait longer in the scenario");
     // The order is not series-parallel, so the groups that do not overlap the first one follow all that do.
     const early = component.filter((one) => one === component[0] || isParallel(one, component[0]!));
-    return [...sequenceOf(early), ...sequenceOf(component.filter((one) => !early.includes(one)))];
+    return [early, component.filter((one) => !early.includes(one))].flatMap((part) =>
+      sequenceOf(part, caveats),
+    );
   });
 }

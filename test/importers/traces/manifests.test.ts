@@ -177,3 +177,15 @@ it.each([
   const result = await tryImport([CALM, text]);
   expect(!result.ok && formatInputError(result.error[0]!)).toMatch(expected);
 });
+
+it.each([
+  ["[public]", "30s"],
+  ["[public, mesh]", "600ms"],
+])(
+  "applies a route with the gateways %s to calls between services only in the mesh",
+  async (gateways, timeout) => {
+    const manifest = routes(`{ ${TO_REVIEWS}, retries: { attempts: 4, perTryTimeout: 600ms } }`);
+    const { at } = await imported([CALM, manifest.replace("hosts:", `gateways: ${gateways}, hosts:`)]);
+    expect(at(`${POLICY}.timeout`)).toBe(timeout);
+  },
+);

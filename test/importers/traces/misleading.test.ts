@@ -607,3 +607,103 @@ it.each([
   );
   expect(at("services.db.endpoints.get.errorRate")).toBe(errorRate);
 });
+
+describe("a peer with two addresses", () => {
+  const recordingOf = (attributes: Record<string, string>): Span[] =>
+    traces(400, 5, (t, i) =>
+      web(t, t + 20, [
+        {
+          service: "web",
+          kind: "client",
+          name: "SELECT",
+          from: t + 5,
+          to: t + 15,
+          attributes: { ...attributes, "server.address": `10.0.0.${i % 2}` },
+        },
+      ]),
+    );
+
+  it("is two databases if only their kind is known", async () => {
+    const { at, text } = await importedSpans(recordingOf({ "db.system": "postgresql" }));
+    expect(Object.keys(at("services") as object)).toEqual(["web", "postgresql", "postgresql-b"]);
+    expect(text).not.toContain("10.0.0");
+  });
+
+  it("is two replicas if it has a name", async () => {
+    const { at } = await importedSpans(recordingOf({ "peer.service": "ledger" }));
+    expect(at("services.ledger.replicas")).toBe(2);
+  });
+});
+
+it("keeps parallel chains apart, although one call always ends before a call of the other chain starts", async () => {
+  const to = (service: string, from: number, ms: number): Span =>
+    call("web", db(from + 1, from + ms - 1, { service }));
+  const { at } = await importedSpans(
+    traces(200, 0.2, (t, i, random) => {
+      const [a, c] = [100 + 20 * random(), 20 + 10 * random()];
+      // Rarely, c ends just before b starts.
+      if (i === 7)
+        return web(t, t + 200, [
+          to("a", t, 99),
+          to("c", t, 100),
+          to("d", t + 100, 100),
+          to("b", t + 100, 30),
+        ]);
+      return web(t, t + 200, [to("a", t, a), to("c", t, c), to("d", t + c, 200 - c), to("b", t + a, 30)]);
+    }),
+  );
+  expect(at("services.web.endpoints.home")).toEqual({
+    parallel: [
+      ["a", "b"],
+      ["c", "d"],
+    ],
+  });
+});
+
+it("does not measure steps in which a retry repeats an earlier call", async () => {
+  const to = (service: string, from: number, more: Partial<Span> = {}): Span =>
+    call("web", db(from + 1, from + 9, { service, ...more }));
+  const { text } = await importedSpans(
+    traces(200, 0.2, (t, i) =>
+      i % 4 === 0
+        ? web(t, t + 44, [to("a", t), to("b", t + 11, { error: "" }), to("a", t + 22), to("b", t + 33)])
+        : web(t, t + 22, [to("a", t), to("b", t + 11)]),
+    ),
+  );
+  expect(text).toMatch(/home:.*# assumed.*a retry repeats several calls/);
+});
+
+it.each([20e3, 3_600e3])("measures the rate although one of two replicas is %d ms ahead", async (aheadMs) => {
+  const { at } = await importedSpans(
+    traces(600, 10, (t, i) => {
+      const [own, instance] = [t + (i % 2) * aheadMs, String(i % 2)];
+      const client = { from: own + 4, to: own + 16, instance };
+      return web(own, own + 20, [call("web", db(t + 5, t + 15), client)], { instance });
+    }),
+  );
+  expect(Math.abs(parseFloat(at("clients.users.rate") as string) - 10)).toBeLessThan(1);
+  expect(at("services.web.replicas")).toBe(2);
+});
+
+it.each([
+  ["ot=th:8", 2],
+  ["vendor=x,ot=rv:0123456789abcd;th:c", 4],
+  ["ot=th:0", 1],
+])("scales the load by the sampling threshold in the trace state %s", async (state, factor) => {
+  const text = toOtlp(traces(300, 5, (t) => db(t, t + 5)));
+  const [plain, sampled] = await Promise.all(
+    [text, text.replaceAll('"spanId"', `"traceState":"${state}","spanId"`)].map(async (one) =>
+      parseFloat((await imported([one])).at("clients.users.rate") as string),
+    ),
+  );
+  expect(sampled! / plain!).toBeCloseTo(factor, 1);
+});
+
+it("does not measure the probability of a call whose client spans were lost", async () => {
+  const { text } = await importedSpans(
+    traces(200, 1, (t, i) =>
+      web(t, t + 20, [i % 4 === 0 ? db(t + 5, t + 15, { parent: "lost" }) : call("web", db(t + 5, t + 15))]),
+    ),
+  );
+  expect(text).toMatch(/home:.*# assumed.*client spans were lost/);
+});

@@ -106,7 +106,9 @@ describe("without the incident", async () => {
       ranking,
       createInlineExecutor(assumptionJobs({ file: "s.yaml", text, set: [] }), () => 0),
     );
-    const { effects } = ranking.result!;
+    const { effects, predictions } = ranking.result!;
+    // With more attempts by both the gateway and the users, the threshold is lower than with either alone.
+    expect(predictions.join()).toMatch(/recovery threshold from about [2-4](?:\.\d)?\/s to/);
     const setting = [...effects.keys()].find((one) => one.startsWith(policy))!;
     expect(effects.get(setting)).toMatch(
       /^the recovery threshold goes from about (?:1[3-9]|2\d)\/s to about [6-9](?:\.\d)?\/s$|to about 10\/s$/,
