@@ -1,7 +1,7 @@
 lightcone: 2
 title: Replicated stores under faults
 concept: consistency
-summary: Eleven stores run one workload under seven conditions. During a partition, none is both linearizable and available.
+summary: Eleven stores run one workload under seven conditions. When most clients are cut off from the majority, none is both linearizable and available.
 keywords: [compare stores, CAP, PACELC, databases, trade-off study]
 cluster: { nodes: 5, program: raft, options: { initialLeader: n1 }, disk: { fsyncLatency: 1ms } }
 network: { latency: "lognormal(5ms, 0.4)" }

@@ -58,6 +58,8 @@ export interface ReportFormat {
   readonly options?: readonly ReportOptionName[];
   /** Whether all runs use the seeds 1, 2, 3 and so on, instead of `ReportContext.seed`. Default: false. */
   readonly hasOwnSeeds?: boolean;
+  /** Whether the scenario's warnings follow, because `write` does not list them. Default: false. */
+  readonly addsWarnings?: boolean;
   /** Whether a design document includes this format's sections. Default: false. */
   readonly isPartOfDesign?: boolean;
   /**

@@ -166,7 +166,18 @@ function drawFaults(faults: readonly FaultMark[], x: Scale, bottom: number): str
   const boxes = shown.map(({ fromUs, toUs }) =>
     box(x(fromUs), TOP - 6, Math.max(2, x(toUs) - x(fromUs)), bottom - TOP + 6),
   );
-  const labels = shown.map(({ label, fromUs }) => ({ label, at: x(fromUs) }));
+  // Faults that start close together share a label, so that the first one does not seem to cause the whole band.
+  const groups: { readonly names: Set<string>; readonly at: number }[] = [];
+  const labelOf = ({ names }: (typeof groups)[number]): string =>
+    names.size > 3 ? `${names.size} kinds of faults` : [...names].join(", ");
+  for (const { label, fromUs } of shown
+    .filter((one) => one.label !== "")
+    .sort((a, b) => a.fromUs - b.fromUs)) {
+    const last = groups.at(-1);
+    if (last !== undefined && x(fromUs) < last.at + widthOf(labelOf(last)) + 6) last.names.add(label);
+    else groups.push({ names: new Set([label]), at: x(fromUs) });
+  }
+  const labels = groups.map((group) => ({ label: labelOf(group), at: group.at }));
   return shown.length === 0
     ? []
     : [fill("fault", [...new Set(boxes)].join(""), 0.13), ...placeLabels(labels, 16, TOP - 11)];

@@ -1,8 +1,14 @@
 /** The table of report formats, which the CLI and the Report tab share, and the frame that all reports have. */
-import { ENGINE, NO_EFFECT, type AssumedSetting, type Param } from "../scenario/index.ts";
+import {
+  describeAssumptions,
+  ENGINE,
+  NO_EFFECT,
+  type AssumedSetting,
+  type Param,
+} from "../scenario/index.ts";
 import type { ReportContext, ReportFormat } from "./context.ts";
 import { writeDesign } from "./design/design.ts";
-import { code, prose, ReportDocument, table, type Report } from "./document.ts";
+import { code, list, prose, ReportDocument, table, type Report } from "./document.ts";
 import { writeCapacity } from "./operations/capacity.ts";
 import { writeRunbook } from "./operations/runbook.ts";
 import { writeSlo } from "./operations/slo.ts";
@@ -44,6 +50,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     description: "What saturates as the load grows, when it does, and when the SLO is missed.",
     options: ["growth"],
     isPartOfDesign: true,
+    addsWarnings: true,
     write: writeCapacity,
   },
   {
@@ -52,6 +59,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     description:
       "The objectives, their attainment and error budgets, and how soon each burn-rate alert fires.",
     isPartOfDesign: true,
+    addsWarnings: true,
     write: writeSlo,
   },
   {
@@ -59,6 +67,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     label: "Runbook",
     description: "For each failure, the first symptom, the metrics that identify it, and ranked mitigations.",
     isPartOfDesign: true,
+    addsWarnings: true,
     write: writeRunbook,
   },
   {
@@ -99,9 +108,22 @@ export async function writeReport(format: ReportFormat, request: ReportRequest):
           "**Its predictions depend on settings that were assumed, not measured.** See Assumed settings, at the end.",
         ]),
     ...blocks,
+    ...(format.addsWarnings === true ? await warningsSection(request) : []),
     ...assumptionsSection(assumedSettings),
     `Simulated with ${doc.link(format.hasOwnSeeds ? ENGINE : `${ENGINE} and seed ${seed}`, { set: [], seed, atUs: 0 })}.`,
   ]);
+}
+
+async function warningsSection({
+  subject: { source },
+  host,
+  seed,
+  assumedSettings,
+}: ReportRequest): Promise<string[]> {
+  const { report } = await host.observe({ ...source, seed, set: [...source.set, ["claims", "[]"]] });
+  const repeated = describeAssumptions(assumedSettings);
+  const warnings = (report.warnings ?? []).filter((one) => !repeated.includes(one));
+  return warnings.length === 0 ? [] : ["## Warnings about the scenario", ...list(warnings.map(prose))];
 }
 
 function assumptionsSection(settings: readonly AssumedSetting[]): string[] {

@@ -15,7 +15,7 @@ function analyze(values: readonly (readonly (readonly number[])[])[], limit?: nu
   const plan: StudyPlan = {
     title: "Test",
     seeds: values[0]![0]!.length,
-    candidates: values.map((_, index) => ({ name: String(index), set: [] })),
+    candidates: values.map((_, index) => ({ name: String(index), set: [], isAsWritten: false })),
     scenarios: [{ name: "normal", set: [], faults: [], untilUs: 1, criteria, evaluation: [], maximized: [] }],
     cells: values.map(() => [{ set: [], perturbations: [] }]),
     warnings: [],

@@ -402,3 +402,32 @@ run: { until: 20s }`,
   );
   expect(column(result).map(({ status }) => status)).toEqual(["unknown", "missed"]);
 });
+
+it.each([
+  ["97/s", "unknown"],
+  ["50/s", "met"],
+])("does not pass a latency limit before a queue has built up, at %s", async (rate, status) => {
+  const system = QUEUE.replace("5ms", "10ms").replace("100/s", rate);
+  const result = await run("\n  seeds: 3\n  require: metric(latency mean) < 1s", system);
+  expect(column(result)[0]!.status).toBe(status);
+});
+
+it.each([
+  [1, "10%", "10s", "unknown"],
+  [4, "90%", "40s", "unknown"],
+  [1, "90%", "40s", "met"],
+])(
+  "takes the cost of %d initial replicas with a target of %s after %s as %s",
+  async (replicas, target, until, status) => {
+    const result = await run(
+      "\n  seeds: 2\n  require: metric(cost) < 100",
+      `
+prices: { replicaHour: 0.10 }
+services:
+  s: { replicas: ${replicas}, maxReplicas: 8, concurrency: 2, serviceTime: 50ms, autoscale: { target: ${target} } }
+clients: { users: { calls: s, rate: 10/s } }
+run: { until: ${until} }`,
+    );
+    expect(column(result)[0]!.status).toBe(status);
+  },
+);

@@ -65,7 +65,7 @@ run: { until: 3s }`),
 
   it("names the design that each part describes, and the faults of a study", async () => {
     const study = `study:
-  candidates: { today: {}, larger: { services.api.concurrency: 8 } }
+  candidates: { today: { services.api.replicas: 1 }, larger: { services.api.concurrency: 8 } }
   scenarios: { calm: {}, hiccup: { faults: [{ at: 1s, pause: api, for: 1ms }] } }
   require: metric(availability) > 99%
   decision: larger

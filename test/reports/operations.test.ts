@@ -52,7 +52,7 @@ run: { until: 4s }`,
     const text = await textOf("capacity", thumbnails("serviceTime: 100ms", "8/s"));
     expect(text).not.toContain("may not help");
     // In an M/D/1 queue, P(wait > D) = 1 - (1 - ρ) exp(ρ), which is 2% at ρ = 0.188.
-    const [, low = "0", high] = /is missed already, at (?:(\S+) to )?(\S+) (?:or less )?req/.exec(text)!;
+    const [, low = "0", high] = /is missed already, at (?:(\S+) to )?(\S+) req/.exec(text)!;
     expect(Number(low)).toBeLessThanOrEqual(1.88);
     expect(Number(high)).toBeGreaterThanOrEqual(1.88);
     const failing = await textOf("capacity", thumbnails("serviceTime: 250ms", "2/s"));
@@ -151,7 +151,7 @@ run: { until: ${until} }`;
   it("gives the budget and alert times of the SRE workbook for an outage of 120 s", async () => {
     const text = await textOf("slo", outage("150s", "130s"));
     // 30 days have 25,920,000 requests, and 120 s are 4.63% of 43.2 min.
-    expect(text).toMatch(/\| users \| 25,920 at 10 req\/s \| 43\.2 min \| .* \| 4\.63% \| 21 \|/);
+    expect(text).toMatch(/\| users \| 25,920 at 10 req\/s \| 43\.2 min \| .* \| 4\.63% \| 21 \[\d+, 21\] \|/);
     expect(text).toMatch(/\| 1h \| .* \| (51\.9|52) s .*after the fault \| 51\.8 s \|/);
     expect(text).toMatch(/\| 6h \| .* \| Does not fire \| 130 s \|/);
     expect(text).toMatch(/\| 3d \| .* \| Does not fire \| 259 s \|/);
@@ -267,7 +267,9 @@ run: { until: 16s }`;
     expect(text).toContain("No significant harm on their own: pause db for 1 ms at 9 s");
     const [, crash, errors] = text.split("## Failure ");
     expect(crash).toMatch(/\| Error rate of calls from web to db \| 0% \| 100% \| .* \| none \|/);
-    expect(errors).toMatch(/\| Error rate of calls from users to web \| 0% \| 100% \| 200 ms \| 1 \|/);
+    expect(errors).toMatch(
+      /\| Error rate of calls from users to web \| 0% \| 100% \| 200 ms \| failure 1 \|/,
+    );
     // Each action is taken after a third of the remaining 12 s or 9 s.
     expect(crash).toMatch(/---.*\n\| Start the crashed nodes.* \| 5 of 5 \| 4(\.[01]\d*)? s/);
     expect(errors).toMatch(/---.*\n\| Revert the change at web.* \| 5 of 5 \| 3(\.[01]\d*)? s/);
@@ -354,6 +356,10 @@ describe("a run that is too short", () => {
     ["a rate limit", limited(18_000)],
     ["a pause", PAUSING],
     [
+      "a queue at 96% utilization",
+      small("api: { serviceTime: exponential(10ms) }", client("calls: api, rate: 96/s")),
+    ],
+    [
       "a growing backlog",
       small(
         "jobs: { program: queue, consumer: worker, maxLength: 500 }, worker: { serviceTime: 100ms }",
@@ -362,6 +368,22 @@ describe("a run that is too short", () => {
     ],
   ])("does not confirm an SLO that %s breaks later", async (_, yaml) => {
     expect(await textOf("slo", yaml)).toMatch(/do not decide whether users.* do not represent a month/);
+  });
+
+  it("does not reject an action whose runs end before the recovery is confirmed", async () => {
+    const yaml = `services: { q: { program: queue, consumer: worker }, worker: { concurrency: 2, serviceTime: 10ms } }
+clients: { users: { calls: q, rate: 10/s, mix: { write: 1 }, policy: { timeout: 1s } } }
+faults: [{ at: 5s, crash: worker1 }]
+run: { until: 20s }`;
+    expect(await textOf("runbook", yaml)).toMatch(
+      /Inconclusive, because the runs end too soon.*Start the crashed nodes/,
+    );
+  });
+
+  it("repeats the scenario's warnings", async () => {
+    expect(await textOf("slo", PAUSING)).toMatch(
+      /Warnings about the scenario\s+- `services.api.pauses` has no effect/,
+    );
   });
 
   it("confirms an SLO below a rate limit", async () => {

@@ -9,8 +9,25 @@ export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
   feedback: (options) =>
     (options as ControllerState["options"]).livenessProbe === undefined ? [] : ["the liveness probes of"],
   pendingChange,
+  unsettledSize,
   countdowns: (state) => [...autoscalerCountdowns(state), ...probeCountdowns(state)],
 };
+
+function unsettledSize({
+  options: { autoscale, system },
+  history,
+  desired,
+}: ControllerState): string | undefined {
+  // The first recommendation is the initial size, until the stabilization window has passed.
+  const [initial, ...decided] = history.recommendations;
+  if (autoscale === undefined || initial?.atUs !== 0) return undefined;
+  if (decided.length === 0) return `the autoscaler of "${system}" has not made its first decision`;
+  const canShrink =
+    desired > autoscale.minReplicas && autoscale.behavior?.scaleDown.selectPolicy !== "disabled";
+  return canShrink && decided.every(({ replicas }) => replicas < desired)
+    ? `the autoscaler of "${system}" recommends fewer replicas, but its stabilization window has not passed`
+    : undefined;
+}
 
 function autoscalerCountdowns(state: ControllerState): Countdown[] {
   const { autoscale, system } = state.options;

@@ -10,6 +10,7 @@ import {
   type Scenario,
 } from "../../scenario/index.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
+import { describeColdQueue } from "../study/queue-warm-up.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 
 export type Parsed<T> = Result<T, readonly InputError[]>;
@@ -39,7 +40,8 @@ export function whyUnsteady(scenario: Scenario, { cluster }: Run): string | unde
     growingInFlight(cluster) ??
     drainingBurst(cluster) ??
     spentReserve(cluster) ??
-    describeShortRun(scenario, cluster.spec.untilUs)
+    describeShortRun(scenario, cluster.spec.untilUs) ??
+    describeColdQueue(scenario, cluster.spec.untilUs)
   );
 }
 

@@ -12,6 +12,7 @@ import {
   type Measurement,
   type Verdict,
 } from "../../scenario/index.ts";
+import { describeColdQueue } from "./queue-warm-up.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { criteriaOf } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
@@ -84,9 +85,23 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     objectives,
   });
   const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
+  const coldQueue = describeColdQueue(scenario);
   const observations = criteria.map(({ claim, objective }): Observation => {
     const measured = objective && report.measurements![objectives.indexOf(objective)]!;
     const result = claim && report.claims[claims.indexOf(claim)]!;
+    // A metric with its own end asks about that part of the run, not about the steady state.
+    if (
+      coldQueue !== undefined &&
+      measured?.requests !== undefined &&
+      objective!.request.toUs === undefined &&
+      result?.verdict !== "invalid" &&
+      result?.verdict !== "unknown"
+    )
+      return {
+        transient: coldQueue,
+        ...measured,
+        ...(result && { verdict: "unknown", evidence: coldQueue }),
+      };
     if (
       unbilled !== undefined &&
       typeof measured?.value === "number" &&
@@ -101,16 +116,13 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     }
     if (claim === undefined || result === undefined) return measured!;
     // A month repeats the run, which overstates a cost that belongs to the warm-up.
+    const atypical = measured?.value === null ? measured.note : measured?.transient;
     if (
       result.verdict === "invalid" &&
-      measured?.transient !== undefined &&
+      atypical !== undefined &&
       findMetric(objective!.request.name)!.needsPrices
     )
-      return {
-        ...measured,
-        verdict: "unknown",
-        evidence: `the cost is not typical of a month: ${measured.transient}. Select a later part of the run with \`from\``,
-      };
+      return { ...measured!, verdict: "unknown", evidence: `the run is not typical of a month: ${atypical}` };
     // `check(…) == valid` is false for a check without a verdict, but the run then shows no violation.
     const undecided = report.checks.find(
       ({ name, verdict }) =>

@@ -6,6 +6,7 @@ import {
   formatFaultLabel,
   formatInputError,
   groupBy,
+  isDeepEqual,
   ok,
   unknownName,
   withoutKeys,
@@ -50,6 +51,8 @@ export interface StudyPlan {
 
 export interface StudyCandidate {
   readonly name: string;
+  /** Whether its settings leave the scenario unchanged. */
+  readonly isAsWritten: boolean;
   readonly description?: string | undefined;
   readonly set: SweepSet;
 }
@@ -175,6 +178,7 @@ class Planner {
         name,
         description: this.#study.candidates[name]!.description,
         set: this.#designOf(name).map(({ setting }) => setting),
+        isAsWritten: this.#isAsWritten(name),
       })),
       scenarios: planned[0]!.map((one) => one!.scenario),
       cells: planned.map((row) => row.map((one) => one!.cell)),
@@ -229,6 +233,12 @@ class Planner {
       ...locate(withoutKeys(entry, ["description", "with"]), at),
       ...locate(entry.with, [...at, "with"]),
     ];
+  }
+
+  #isAsWritten(candidate: string): boolean {
+    const set = this.#designOf(candidate).map(({ setting }) => setting);
+    const parsed = parseCombination(this.#source, set);
+    return parsed.ok && isDeepEqual(parsed.value.document, this.#base.document);
   }
 
   /** Returns undefined if the cell is invalid. */

@@ -153,11 +153,10 @@ function formatWhen(low: number, high: number, growth: Growth): string {
 }
 
 function formatLoad(low: number, high: number, { rate, hasClosedLoop }: GrowthPlan): string {
-  const format = (scale: number): string => {
-    const [from, to] = [low, high].map((factor) => formatNumber(scale * factor));
-    return high === Infinity ? `${from!} or more` : low === 0 ? `${to!} or less` : formatRange(from!, to!);
-  };
-  return hasClosedLoop ? `${format(1)} × today's clients` : `${format(rate)} req/s`;
+  const [scale, unit] = hasClosedLoop ? [1, "× today's clients"] : [rate, "req/s"];
+  const [from, to] = [low, high].map((factor) => formatNumber(scale * factor));
+  if (high === Infinity) return `${from!} ${unit} or more`;
+  return low === 0 ? `${to!} ${unit} or less` : `${formatRange(from!, to!)} ${unit}`;
 }
 
 /** Such as "in 4.2 to 5.1 months, at 150 to 163 req/s". */

@@ -294,7 +294,7 @@ function symptomTable({ doc }: ReportContext, entry: Entry, entries: readonly En
           ? []
           : [
               sharing(one)
-                .map(({ number }) => number)
+                .map(({ number }) => `failure ${number}`)
                 .join(", ") || "none",
             ]),
       ];
@@ -346,10 +346,18 @@ function helps(one: MitigationOutcome, baseline: MitigationOutcome): boolean {
   return gained > 1 || isFaster || servesMore;
 }
 
+/** Returns whether a mitigation would help if its inconclusive runs recovered. */
+function isUndecided(one: MitigationOutcome, baseline: MitigationOutcome): boolean {
+  const { count = 0, inconclusive = 0 } = one.recovered ?? {};
+  return count + inconclusive - (baseline.recovered?.count ?? 0) > 1;
+}
+
 function firstAction({ actions, study }: Entry): string {
   if (actions === undefined) return "Unknown";
   const { baseline, mitigations } = actions.ranking;
   const best = mitigations.find((one) => helps(one, baseline!));
+  if (best === undefined && mitigations.some((one) => isUndecided(one, baseline!)))
+    return "Unknown; the runs are too short to show a recovery";
   if (best === undefined)
     return study.recovery?.kind === "recovered" ? "None found; it recovers on its own" : "None found";
   const count = best.recovered?.count ?? 0;
@@ -385,9 +393,10 @@ function mitigationTable(
   const rest = mitigations.filter((one) => !helpful.includes(one));
   const floor = baseline.availability?.low ?? baseline.availability?.value ?? 0;
   const worse = rest.filter(({ availability }) => (availability?.high ?? availability?.value ?? 1) < floor);
+  const open = rest.filter((one) => !worse.includes(one) && isUndecided(one, baseline));
   const postponed = helpful.slice(0, MAX_MITIGATIONS).filter(({ isPostponed }) => isPostponed);
   return [
-    `${timing} ${helpful.length === 0 ? `None of those tried clearly helps.` : "The best comes first; overlapping intervals are ties."}`,
+    `${timing} ${helpful.length === 0 ? `None of those tried clearly helps.` : "Those with which more runs recover come first; overlapping intervals are ties."}`,
     ...(helpful.length === 0
       ? []
       : table([capitalize(noun), ...columns.map(([, heading]) => heading)], rows)),
@@ -400,9 +409,10 @@ function mitigationTable(
             ),
           ]),
       ...names("Also helpful", helpful.slice(MAX_MITIGATIONS)),
+      ...names("Inconclusive, because the runs end too soon (increase `run.until`)", open),
       ...names(
         "No clear gain",
-        rest.filter((one) => !worse.includes(one)),
+        rest.filter((one) => !worse.includes(one) && !open.includes(one)),
       ),
       ...names("Avoid, because more requests fail", worse),
     ]),

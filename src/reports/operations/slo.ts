@@ -331,9 +331,15 @@ function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort }: Gr
   if (inconclusive !== undefined) return "unknown, because the incident may outlast the run";
   const added = meanOf(runs.map((one, at) => one.budgetUsed - (normal[at]?.budgetUsed ?? 0)));
   const { value, low = value, high = value } = added;
-  const count = (used: number): string => groupDigits(Math.floor(left / used));
   if (high <= 0) return "no limit found";
-  return low <= 0 ? `${count(high)} or more` : formatEstimate({ value, low: high, high: low }, count);
+  const usual = attainmentOf(normal).estimate;
+  const [least, most] = [usual.low!, usual.high!].map((good) =>
+    Math.max(0, 1 - (1 - good) / (1 - normal[0]!.target)),
+  );
+  const count = (incidents: number): string => groupDigits(Math.floor(incidents));
+  return low <= 0
+    ? `${count(least! / high)} or more`
+    : formatEstimate({ value: left / value, low: least! / high, high: most! / low }, count);
 }
 
 function headline(group: Group, runs: readonly SloRun[]): string {

@@ -28,7 +28,7 @@ export async function studyPlanOf({ subject, host }: ReportContext): Promise<Stu
  */
 export function describedDesign(plan: StudyPlan | undefined, subject: string): string[] {
   if (plan === undefined) return [];
-  const same = plan.candidates.filter(({ set }) => set.length === 0).map(({ name }) => name);
+  const same = plan.candidates.filter(({ isAsWritten }) => isAsWritten).map(({ name }) => name);
   const design =
     same.length === 0
       ? "none of the study's candidates"

@@ -20,6 +20,8 @@ export interface ScatterPlot {
 
 interface ScatterAxis {
   readonly title: string;
+  /** Such as "lower is better". It is omitted if there is no space for it. */
+  readonly direction: string;
   readonly domain: readonly [min: number, max: number];
   readonly format: (value: number) => string;
   readonly limit?: number | undefined;
@@ -85,8 +87,14 @@ export function drawScatter(plot: ScatterPlot, width = 720): string {
     ...(plot.x.limit === undefined ? [] : [`M${x(plot.x.limit).toFixed(1)} ${top}V${bottom}`]),
     ...(plot.y.limit === undefined ? [] : [`M${left} ${y(plot.y.limit).toFixed(1)}H${right}`]),
   ];
+  const titleOf = ({ title, direction }: ScatterAxis): string => {
+    const full = `${title}, ${direction}`;
+    const length = Math.floor((title.length * (width - 24)) / widthOf(title));
+    if (widthOf(full) <= width - 16) return full;
+    return title.length <= length ? title : `${title.slice(0, length - 1)}…`;
+  };
   const body = [
-    text(8, 20, plot.y.title),
+    text(8, 20, titleOf(plot.y)),
     ...y
       .ticks(4)
       .flatMap((tick) => [
@@ -99,7 +107,7 @@ export function drawScatter(plot: ScatterPlot, width = 720): string {
         stroke("muted", `M${x(tick).toFixed(1)} ${bottom}v4`, 1),
         text(x(tick), bottom + 20, plot.x.format(tick), "middle"),
       ]),
-    text(width - 8, bottom + 42, plot.x.title, "end"),
+    text(width - 8, bottom + 42, titleOf(plot.x), "end"),
     ...limits.map((d) => stroke("ink", d, 1, DASH_ARRAYS.dashed)),
     ...marks,
     ...labels,

@@ -216,7 +216,7 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
       missed: () =>
         isBinary(column)
           ? `With seed ${worst + 1}, ${evidence!}.`
-          : `It is ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
+          : `${outcome.estimate === undefined ? "It has" : "It is"} ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
       borderline: () =>
         `It is ${measured}, within the noise of the limit. More seeds or longer runs may decide it.`,
       unknown: () => `${outcome.reason ?? evidence!}.`.replace(/^metric\(.*?\) is unknown: /, ""),

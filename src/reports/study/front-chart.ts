@@ -20,7 +20,7 @@ function isPlotted({
   return Number.isFinite(estimate?.value) && !isLowerBound;
 }
 
-/** Returns the two columns that show the most candidates and, among those, the strongest conflict. */
+/** Returns the two columns that show the most candidates and, among those, the strongest conflict between the best ones. */
 export function defaultAxes(result: StudyResult): readonly [x: number, y: number] | undefined {
   const { columns, candidates } = result;
   const isDistinct = (at: number): boolean =>
@@ -36,9 +36,14 @@ export function defaultAxes(result: StudyResult): readonly [x: number, y: number
       const points = pointsOf(result, x, y);
       const front = paretoFront(points, { x: columns[x]!.isHigherBetter, y: columns[y]!.isHigherBetter });
       const conflict = isDistinct(x) && isDistinct(y) ? new Set(front.map((point) => point.x)).size : 0;
+      const winners = front.filter(({ cell }) => {
+        const { verdict, dominatedBy } = candidates[cell]!;
+        return verdict === "valid" && dominatedBy.length === 0;
+      });
       const score =
-        points.length * (candidates.length + 1) +
+        points.length * (2 * candidates.length + 1) +
         conflict +
+        winners.length +
         (columns[x]!.metric!.includes("cost") ? 0.5 : 0) +
         (isMissed(y) ? 0.25 : 0);
       if (points.length > 1 && score > (best?.score ?? 0)) best = { axes: [x, y], score };
@@ -79,7 +84,8 @@ export function drawFront(
     const min = max <= 1 && Math.min(...lows) > 0.5 ? Math.min(...lows, limit ?? 1) : 0;
     const high = Math.max(max, limit ?? 0) || 1;
     return {
-      title: `${columnLabel(result, column, column.metric)}, ${column.isHigherBetter ? "higher" : "lower"} is better`,
+      title: columnLabel(result, column, column.metric),
+      direction: `${column.isHigherBetter ? "higher" : "lower"} is better`,
       domain: scaleLinear([min === high ? 0 : min, high], [0, 1])
         .nice(4)
         .domain() as [number, number],
@@ -103,7 +109,7 @@ export function drawFront(
   ].join(" ");
   return {
     svg: drawScatter({ title, x: x!, y: y!, points }, width),
-    title: `${x!.title}; ${y!.title}`,
+    title: `${x!.title}, ${x!.direction}; ${y!.title}, ${y!.direction}`,
     caption,
   };
 }

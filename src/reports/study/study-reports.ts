@@ -1,12 +1,5 @@
 /** The two reports of a study: its result, and a decision record in the format of MADR 4.0 (adr.github.io/madr). */
-import {
-  formatList,
-  formatSettingLabel,
-  formatWordList,
-  groupBy,
-  InvalidInputError,
-  shorten,
-} from "../../base/index.ts";
+import { formatList, formatSettingLabel, groupBy, InvalidInputError, shorten } from "../../base/index.ts";
 import {
   checksOf,
   MAX_STUDY_SEEDS,
@@ -58,7 +51,7 @@ export async function writeAdr(context: ReportContext): Promise<string[]> {
     const criteria = scenario.criteria.map(({ label, isRequired, isHigherBetter }) =>
       isRequired ? label : `${isHigherBetter ? "high" : "low"} ${label}`,
     );
-    return `**${escape(scenario.name)}:** ${escape(`${formatWordList(criteria)}. ${describeScenario(scenario)}`)}`;
+    return `**${escape(scenario.name)}:** ${escape(`${criteria.join("; ")}. ${describeScenario(scenario)}`)}`;
   });
   const hasRequirements = columns.some(({ isRequired }) => isRequired);
   return [
@@ -215,6 +208,14 @@ function argumentsOf(
         (best !== undefined && outcome.versusBest?.order === "worse" ? flawOf(best) : ""),
     );
     if (outcome.status !== undefined && outcome.status !== "met") return [];
+    // A design that serves nothing also has no stale reads and no lost writes.
+    const isFailing = columns.some(
+      ({ scenario, metric }, other) =>
+        scenario === column.scenario &&
+        /^(?:availability|error-rate)/.test(metric ?? "") &&
+        outcomes[other]!.status === "missed",
+    );
+    if (isFailing && isBest && !column.metric?.includes("cost")) return [];
     if (isBest && !(isTied && column.isRequired))
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;
     const order = outcome.versusBest?.order;

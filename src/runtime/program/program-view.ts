@@ -118,6 +118,8 @@ export interface RecoveryCapability<S, O> {
    * healthy system can still degrade, and a degraded one can still recover.
    */
   pendingChange?(state: S): PendingChange | undefined;
+  /** Says why a system that this node scales still has its initial size, if the load has not confirmed that size. */
+  unsettledSize?(state: S): string | undefined;
   /**
    * Describes the node as part of a plain queueing network, which lets a search end a run as soon as the outcome is
    * established. Returns undefined if the node has anything besides a FIFO queue, light-tailed delays, timeouts and

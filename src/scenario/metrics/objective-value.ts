@@ -324,8 +324,11 @@ export function findTransient(
 function findScaling(request: MetricRequest, run: RunView): string | undefined {
   if (!findMetric(request.name)!.needsPrices || !canChange(request)) return undefined;
   const change = pendingChange(run.cluster, undefined, false);
+  const [unsettled] = run.cluster.nodes.flatMap(
+    ({ status, program, state }) => (status === "up" && program.recovery?.unsettledSize?.(state)) || [],
+  );
   return (
-    findCostDrift(viewOf(request, run)) ?? (change?.isBlocked === false ? change.description : undefined)
+    findCostDrift(viewOf(request, run)) ?? (change?.isBlocked === false ? change.description : unsettled)
   );
 }
 
