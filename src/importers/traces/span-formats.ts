@@ -119,7 +119,7 @@ function readOtlpSpan(span: Json): RawSpan {
   const { code, message } = asRecord(span["status"]);
   const startUs = nanosecondsToUs(span["startTimeUnixNano"]);
   const attributes = attributesOf(span["attributes"]);
-  // The exporters for Jaeger and Zipkin write the trace state as this tag.
+  // In the other formats, the trace state is this tag, if the exporter keeps it.
   if (span["traceState"]) attributes.set("w3c.tracestate", textOf(span["traceState"]));
   return {
     traceId: idOf(span["traceId"]),

@@ -20,7 +20,7 @@ function isPlotted({
   return Number.isFinite(estimate?.value) && !isLowerBound;
 }
 
-/** Returns the two columns that show the most candidates and, among those, the strongest conflict between the best ones. */
+/** Returns the two columns that show the most candidates and, among those, the strongest conflict. */
 export function defaultAxes(result: StudyResult): readonly [x: number, y: number] | undefined {
   const { columns, candidates } = result;
   const isDistinct = (at: number): boolean =>
@@ -36,14 +36,9 @@ export function defaultAxes(result: StudyResult): readonly [x: number, y: number
       const points = pointsOf(result, x, y);
       const front = paretoFront(points, { x: columns[x]!.isHigherBetter, y: columns[y]!.isHigherBetter });
       const conflict = isDistinct(x) && isDistinct(y) ? new Set(front.map((point) => point.x)).size : 0;
-      const winners = front.filter(({ cell }) => {
-        const { verdict, dominatedBy } = candidates[cell]!;
-        return verdict === "valid" && dominatedBy.length === 0;
-      });
       const score =
-        points.length * (2 * candidates.length + 1) +
+        points.length * (candidates.length + 1) +
         conflict +
-        winners.length +
         (columns[x]!.metric!.includes("cost") ? 0.5 : 0) +
         (isMissed(y) ? 0.25 : 0);
       if (points.length > 1 && score > (best?.score ?? 0)) best = { axes: [x, y], score };
