@@ -431,3 +431,58 @@ run: { until: ${until} }`,
     expect(column(result)[0]!.status).toBe(status);
   },
 );
+
+describe("short runs", () => {
+  const DB = "db: { concurrency: 4, serviceTime: 1ms }";
+  const systemOf = (services: string, clients: string, more = ""): string =>
+    `\nprices: { millionRequests: { db: 0.01 } }\nservices: { ${services} }\nclients: { users: { rate: 100/s, ${clients} } }\n${more}\nrun: { until: 10s }`;
+  const warm = (mix: string): string =>
+    systemOf(
+      `cache: { program: cache, calls: db, warm: true, capacity: 5000 }, ${DB}`,
+      `calls: cache, keys: 5000, mix: ${mix}`,
+    );
+
+  it.each([
+    ["a warm cache that writes invalidate", warm("{ read: 7, write: 3 }"), "still losing entries"],
+    [
+      "random failures",
+      systemOf("db: { serviceTime: 1ms, failures: { mtbf: 100h, mttr: 10min } }", "calls: db"),
+      "random failures",
+    ],
+    [
+      "a load ramp",
+      systemOf(DB, "calls: db", "faults: [{ at: 2s, load: users, to: 9000/s, ramp: 10min }]"),
+      "load ramp",
+    ],
+  ])("do not confirm an availability with %s", async (_, system, reason) => {
+    const [outcome] = column(await run("\n  seeds: 2\n  require: metric(availability) > 99%", system));
+    expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining(reason)]);
+  });
+
+  it("confirm an availability with a warm cache that only serves reads", async () => {
+    const result = await run("\n  seeds: 2\n  require: metric(availability) > 99%", warm("{ read: 1 }"));
+    expect(column(result)[0]!.status).toBe("met");
+  });
+
+  it.each([
+    "s: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 30s }",
+    "s: { program: queue, consumer: db, deliveryDelay: 5s }",
+  ])("do not confirm a cost with the deferred work of %s", async (service) => {
+    const system = systemOf(`${service}, ${DB}`, "calls: s, keys: 1000, mix: { write: 1 }");
+    const [outcome] = column(await run("\n  seeds: 2\n  require: metric(cost) < 100", system));
+    expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining("defers work")]);
+  });
+
+  it("do not rule out a cache that is still filling", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  candidates: { direct: { clients.users.calls: db }, cached: {} }\n  minimize: latency mean",
+      systemOf(`cache: { program: cache, calls: db }, ${DB}`, "calls: cache, keys: 50000, mix: { read: 1 }"),
+    );
+    expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], []]);
+  });
+});
+
+it("warns that closed-loop clients make a slow design look cheap", async () => {
+  const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
+  expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");
+});

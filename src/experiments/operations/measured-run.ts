@@ -10,7 +10,7 @@ import {
   type Scenario,
 } from "../../scenario/index.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
-import { describeColdQueue } from "../study/queue-warm-up.ts";
+import { whyShortForRequests } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 
 export type Parsed<T> = Result<T, readonly InputError[]>;
@@ -34,14 +34,15 @@ export function measuring(metrics: readonly string[]): SweepSet {
 }
 
 /** Returns why a finished run without faults can look better than a long one, or undefined if nothing suggests that. */
-export function whyUnsteady(scenario: Scenario, { cluster }: Run): string | undefined {
+export function whyUnsteady(scenario: Scenario, run: Run): string | undefined {
+  const { cluster } = run;
   return (
     growingBacklog(cluster) ??
     growingInFlight(cluster) ??
     drainingBurst(cluster) ??
     spentReserve(cluster) ??
     describeShortRun(scenario, cluster.spec.untilUs) ??
-    describeColdQueue(scenario, cluster.spec.untilUs)
+    whyShortForRequests(scenario, run)
   );
 }
 

@@ -110,7 +110,15 @@ export function analyzeStudy(
       ? [{ column: at, isBetter: order === "better", before, after }]
       : [];
   };
+  // Longer runs can reverse the comparison with such a candidate.
+  const isUnsettled = matrix.map(
+    (outcomes) =>
+      outcomes.every(({ status }) => status !== "missed") &&
+      outcomes.some(({ observations }) => observations.every(({ transient }) => transient !== undefined)),
+  );
   const dominates = (one: number, other: number): boolean =>
+    !isUnsettled[one]! &&
+    !isUnsettled[other]! &&
     checks[other]!.every((verdicts, scenario) =>
       Array.from(verdicts).every(
         ([name, verdict]) =>

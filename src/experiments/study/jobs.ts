@@ -12,7 +12,7 @@ import {
   type Measurement,
   type Verdict,
 } from "../../scenario/index.ts";
-import { describeColdQueue } from "./queue-warm-up.ts";
+import { describeRareFailures, whyShortForCost, whyShortForRequests } from "./short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { criteriaOf } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
@@ -85,23 +85,18 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     objectives,
   });
   const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
-  const coldQueue = describeColdQueue(scenario);
+  const ofRequests = whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, job.seed);
+  const ofCost = whyShortForCost(scenario, run);
   const observations = criteria.map(({ claim, objective }): Observation => {
     const measured = objective && report.measurements![objectives.indexOf(objective)]!;
     const result = claim && report.claims[claims.indexOf(claim)]!;
-    // A metric with its own end asks about that part of the run, not about the steady state.
-    if (
-      coldQueue !== undefined &&
-      measured?.requests !== undefined &&
-      objective!.request.toUs === undefined &&
-      result?.verdict !== "invalid" &&
-      result?.verdict !== "unknown"
-    )
-      return {
-        transient: coldQueue,
-        ...measured,
-        ...(result && { verdict: "unknown", evidence: coldQueue }),
-      };
+    // A metric with its own end asks about that part of the run, not about the long term.
+    const metric =
+      objective?.request.toUs === undefined ? objective && findMetric(objective.request.name) : undefined;
+    const short =
+      metric === undefined || metric.readsRecovery ? undefined : metric.needsPrices ? ofCost : ofRequests;
+    if (short !== undefined && (result?.verdict ?? "valid") === "valid")
+      return { transient: short, ...measured!, ...(result && { verdict: "unknown", evidence: short }) };
     if (
       unbilled !== undefined &&
       typeof measured?.value === "number" &&

@@ -34,6 +34,7 @@ import {
 import { parseCombination, parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { parseSearchCondition } from "../threshold/condition.ts";
 import { criteriaOf, type Criterion } from "./criteria.ts";
+import { isBilledByUse } from "./short-run.ts";
 
 /** A validated study, as plain data. */
 export interface StudyPlan {
@@ -281,6 +282,8 @@ class Planner {
       const problem = `the effect of a cache or of shards depends on the number of keys, which is 1 by default. Set ${unkeyed}`;
       this.#report({ ...this.#locate(["candidates", candidate]), problem }, where);
     }
+    if (isBilledByUse(scenario) && hasClosedLoop(scenario))
+      this.#warnings.push({ text: CLOSED_LOOP_COST_WARNING, cell: where });
     if (hidesOutages(scenario)) this.#warnings.push({ text: CLOSED_LOOP_WARNING, cell: where });
     const metrics = Array.from(new Set(criteria.flatMap(({ metric }) => metric ?? [])));
     const set: SweepSet = [...settings.map(({ setting }) => setting), ...evaluationOf([], metrics)];
@@ -459,6 +462,9 @@ class Planner {
 const CLOSED_LOOP_WARNING =
   "Closed-loop clients send nothing while they wait, so an outage barely affects availability or latency percentiles. Give them a `rate`, or compare `goodput`.";
 
+const CLOSED_LOOP_COST_WARNING =
+  "Closed-loop clients send fewer requests to a slower design, which makes it look cheaper. Give them a `rate`, or compare `cost-per-million-requests`.";
+
 /** If the scenario has a cache or shards, returns the path of a `keys` setting that a client group does not state. */
 function findUnstatedKeys({ written }: Scenario): string | undefined {
   const entriesOf = (section: string) => Object.entries(asRecord(valueAtPath(written, [section])));
@@ -476,13 +482,14 @@ function findUnstatedKeys({ written }: Scenario): string | undefined {
   return isKeyed && name !== undefined && defaultAt(path, written) === 1 ? formatPath(path) : undefined;
 }
 
-function hidesOutages(scenario: Scenario): boolean {
-  return (
-    plannedFaults(scenario, "1").some(({ disabled }) => !disabled) &&
-    clientGroupsOf(scenario.document).some(
-      ({ workload }) => "thinkTime" in workload && workload.thinkTime !== undefined,
-    )
+function hasClosedLoop({ document }: Scenario): boolean {
+  return clientGroupsOf(document).some(
+    ({ workload }) => "thinkTime" in workload && workload.thinkTime !== undefined,
   );
+}
+
+function hidesOutages(scenario: Scenario): boolean {
+  return plannedFaults(scenario, "1").some(({ disabled }) => !disabled) && hasClosedLoop(scenario);
 }
 
 function locate(settings: Readonly<Record<string, unknown>> = {}, at: Path): Located[] {

@@ -152,7 +152,12 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
           ),
           formatDays(MONTH_US * (1 - target)),
           doc.link(steady, normalRun),
-          ...(hasFaults ? [doc.link(formatUse(group), run), doc.link(formatIncidents(group), run)] : []),
+          ...(hasFaults
+            ? [
+                doc.link(formatUse(group, hasClosedLoop), run),
+                doc.link(hasClosedLoop ? "unknown for closed-loop clients" : formatIncidents(group), run),
+              ]
+            : []),
         ];
       }),
     ),
@@ -315,9 +320,9 @@ function formatSteadyUse({ normal: runs, tooShort }: Group): string {
   );
 }
 
-function formatUse({ runs, isOngoing, inconclusive }: Group): string {
+function formatUse({ runs, isOngoing, inconclusive }: Group, hasClosedLoop: boolean): string {
   if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
-  return `${isOngoing || inconclusive !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
+  return `${isOngoing || hasClosedLoop || inconclusive !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
@@ -351,7 +356,7 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   const condition = isRandom ? "With the random failures" : "Without faults";
   const steady = {
     met: `${condition}, ${subject} meets its objective.`,
-    missed: `${isRandom ? condition : "Even without faults"}, ${subject} misses its objective: only ${usual?.text} of its requests are good.`,
+    missed: `${isRandom ? condition : "Even without faults"}, ${subject} misses its objective. Its fraction of good requests is ${usual?.text}.`,
     undecided: `${condition}, ${pluralize(runs.length, "run")} of ${formatDays(timesUs.at(-1)!)} do not decide whether ${subject} meets its objective.`,
   };
   const monthly = usual?.verdict === "missed" ? formatSteadyUse(group) : "unknown";
@@ -370,7 +375,7 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   );
   const alerts =
     fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
-  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}`;
+  return `${opening} The simulated incident uses ${formatUse(group, runs[0]!.hasClosedLoop)} of its monthly error budget${ending}. ${alerts}`;
 }
 
 /** Returns whether some runs spend the error budget significantly faster than a burn rate. */

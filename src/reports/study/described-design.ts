@@ -37,9 +37,8 @@ export function describedDesign(plan: StudyPlan | undefined, subject: string): s
     plan.decision === undefined || same.includes(plan.decision)
       ? ""
       : ` The chosen design, "${plan.decision}", can behave differently.`;
+  const which = plan.candidates.length === 1 && same.length === 1 ? "" : ` which is ${design},`;
   return [
-    escape(
-      `${subject} the scenario as written, which is ${design}, without the study's quality scenarios.${decision}`,
-    ),
+    escape(`${subject} the scenario as written,${which} without the study's quality scenarios.${decision}`),
   ];
 }

@@ -1,0 +1,105 @@
+/**
+ * Finds reasons why a run looks better than a much longer one would. They add to those that every search detects, such
+ * as growing backlogs and slow cycles.
+ */
+import { formatDuration, formatPercent } from "../../base/index.ts";
+import { meanUs } from "../../kernel/index.ts";
+import {
+  estimateCapacity,
+  planFailures,
+  sampledSystems,
+  systemsOf,
+  type Run,
+  type Scenario,
+} from "../../scenario/index.ts";
+
+const MIN_LOST_ENTRIES = 10;
+/** The fraction by which a run may understate the mean length of a queue, or a cost. */
+const MAX_BIAS = 0.1;
+
+/** Returns why a finished run does not show the long-term latency and availability, if it does not. */
+export function whyShortForRequests(scenario: Scenario, run: Run): string | undefined {
+  return describeRisingLoad(scenario, run) ?? describeColdQueue(scenario, run.cluster.spec.untilUs);
+}
+
+/** Returns why a finished run does not show the long-term cost of requests and traffic, if it does not. */
+export function whyShortForCost(scenario: Scenario, run: Run): string | undefined {
+  if (!isBilledByUse(scenario)) return undefined;
+  const [deferred] = systemsOf(scenario.document).flatMap(({ name, program, settings: { options } }) => {
+    const { flushInterval = 0, deliveryDelay } = options as {
+      flushInterval?: number;
+      deliveryDelay?: number;
+    };
+    const delayUs =
+      program.forwarding?.defersWrites?.(options) === true ? flushInterval : (deliveryDelay ?? 0);
+    return delayUs > MAX_BIAS * scenario.untilUs
+      ? `"${name}" defers work by ${formatDuration(delayUs)}, so run.until must be at least ${formatDuration(delayUs / MAX_BIAS)}`
+      : [];
+  });
+  return deferred ?? describeRisingLoad(scenario, run);
+}
+
+export function isBilledByUse({ document: { prices } }: Scenario): boolean {
+  return (prices?.millionRequests ?? prices?.crossZoneGB ?? prices?.crossRegionGB) !== undefined;
+}
+
+/** Describes random failures that continue throughout a run, but of which it can expect less than one. */
+export function describeRareFailures({ document, untilUs }: Scenario, seed: string): string | undefined {
+  const rare = systemsOf(document).find((system) => {
+    const { failures } = system.settings;
+    if (failures === undefined || (failures.until ?? Infinity) < untilUs) return false;
+    return (
+      planFailures([system], untilUs, seed).length === 0 &&
+      planFailures([system], 10 * untilUs, seed).length < 10
+    );
+  });
+  return rare && `the run is too short for the random failures of "${rare.name ?? "cluster"}"`;
+}
+
+/** Describes an unfinished load ramp, or a warm cache that is still losing entries to invalidations. */
+function describeRisingLoad({ document }: Scenario, { cluster }: Run): string | undefined {
+  const isRamping = document.faults.some(
+    (fault) =>
+      "load" in fault && !fault.disabled && meanUs(fault.at) + (fault.ramp ?? 0) > cluster.spec.untilUs,
+  );
+  if (isRamping) return "the run ends before its load ramp does";
+  const warm = systemsOf(document).filter(
+    ({ program, settings }) => (program.forwarding?.initialEntries?.(settings.options) ?? 0) > 0,
+  );
+  if (warm.length === 0) return undefined;
+  const draining = sampledSystems(cluster, new Set(warm.map(({ name }) => name!))).find(({ warmth }) => {
+    const [first = 0, middle = 0, last = 0] = [warmth[0], warmth[warmth.length >> 1], warmth.at(-1)];
+    return middle - last > Math.max(MIN_LOST_ENTRIES, (first - last) / 4);
+  });
+  return draining && `the warm cache "${draining.name}" is still losing entries, so its hit ratio will fall`;
+}
+
+/**
+ * Describes a queue that is so close to saturation that a run understates its length, or returns undefined.
+ *
+ * A run of length T that starts with an empty M/M/1 queue understates its mean length by a fraction of about
+ * 1 / (μ T (1 − ρ)²) (Whitt, "Planning queueing simulations", 1989). A queue with K places fills in about K² / μ.
+ */
+function describeColdQueue(scenario: Scenario, untilUs: number): string | undefined {
+  const { resources, hasClosedLoop } = estimateCapacity(scenario);
+  if (hasClosedLoop) return undefined;
+  const options = new Map(
+    systemsOf(scenario.document).map(({ name, settings }) => [
+      name,
+      settings.options as { readonly queueSize?: number; readonly maxInFlight?: number },
+    ]),
+  );
+  const [slowest] = resources
+    .flatMap(({ system, resource, load, utilization: [utilization] = [0] }) => {
+      // At a low utilization, requests rarely wait. An overload shows as a growing backlog.
+      if (utilization < 0.8 || utilization >= 1) return [];
+      const { queueSize = Infinity, maxInFlight = Infinity } =
+        (resource === "concurrency" && options.get(system)) || {};
+      const length = Math.min(1 / (1 - utilization), queueSize, maxInFlight);
+      return { system, utilization, neededUs: (1e6 * length * length * utilization) / load[0] / MAX_BIAS };
+    })
+    .sort((a, b) => b.neededUs - a.neededUs);
+  if (slowest === undefined || slowest.neededUs <= untilUs) return undefined;
+  const { system, utilization, neededUs } = slowest;
+  return `at ${formatPercent(utilization, 1)} utilization, the queue of "${system}" builds up slowly, so run.until must be at least ${formatDuration(Math.ceil(neededUs / 1e6) * 1e6)}`;
+}
