@@ -1,5 +1,6 @@
 /** Writes a scenario to standard output, or to a file that must not exist yet. */
 import { lstatSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { InvalidInputError, type InputError } from "../../base/index.ts";
 import { toWriteError } from "../io-error.ts";
 
@@ -10,13 +11,14 @@ const existsError = (out: string): InputError => ({
   problem: `${out} already exists, and is never overwritten; choose another file`,
 });
 
-/** @throws InvalidInputError if the file exists. Call this before any long work. */
+/** @throws InvalidInputError if the file exists or its directory does not. Call this before any long work. */
 export function rejectExisting(out: string | undefined): void {
+  if (out === undefined) return;
   try {
-    if (out === undefined || lstatSync(out, { throwIfNoEntry: false }) === undefined) return;
-  } catch {
-    // Writing reports an unusable path.
-    return;
+    lstatSync(dirname(out));
+    if (lstatSync(out, { throwIfNoEntry: false }) === undefined) return;
+  } catch (error) {
+    throw new InvalidInputError([toWriteError("--out", out, error as NodeJS.ErrnoException)]);
   }
   throw new InvalidInputError([existsError(out)]);
 }

@@ -106,6 +106,10 @@ export function addressOf({ attributes, kind }: RawSpan): string {
   );
 }
 
+/** Returns whether a span fetches or acknowledges messages, instead of processing them. */
+export const isPoll = ({ attributes }: RawSpan): boolean =>
+  /^(?:receive|settle)$/.test(firstOf(attributes, "messaging.operation.type", "messaging.operation") ?? "");
+
 /** Returns the kind of database that a span calls, such as `postgresql`. */
 export const productOf = (attributes: Attributes): string | undefined =>
   firstOf(attributes, "db.system.name", "db.system", "db.type");

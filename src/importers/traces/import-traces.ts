@@ -44,6 +44,8 @@ export interface ImportedSystem extends Model {
 /** Each service takes about 1 kB of a scenario's 1 MB. */
 const MAX_SERVICES = 1_000;
 
+const MAX_FILE_NOTES = 10;
+
 const TRACE_FORMATS = [
   "OTLP JSON or JSON lines",
   "Jaeger JSON",
@@ -62,8 +64,8 @@ export async function importTraces(
 ): Promise<Result<ImportedSystem, readonly InputError[]>> {
   const read = await readFiles(files, onProgress);
   if (!read.ok) return read;
-  const { graph, manifests, notes, spans } = read.value;
-  const model = inferModel(graph, samplingRate);
+  const { graph, manifests, notes, spans, isDamaged } = read.value;
+  const model = inferModel(graph, { samplingRate, isDamaged });
   const manifestNotes = applyManifests(model, manifests);
   const { services } = model;
   return ok({
@@ -79,12 +81,15 @@ async function readFiles(
   files: readonly TraceFile[],
   onProgress: TraceImportOptions["onProgress"],
 ): Promise<
-  Result<{ graph: CallGraph; manifests: Manifest[]; notes: string[]; spans: number }, readonly InputError[]>
+  Result<
+    { graph: CallGraph; manifests: Manifest[]; notes: string[]; spans: number; isDamaged: boolean },
+    readonly InputError[]
+  >
 > {
   const table = new SpanTable();
   const manifests: Manifest[] = [];
   const notes: string[] = [];
-  let [bytes, spans] = [0, 0];
+  let [bytes, spans, isDamaged] = [0, 0, false];
   async function* counted(chunks: TraceFile["chunks"]): TraceFile["chunks"] {
     for await (const chunk of chunks) {
       yield chunk;
@@ -109,14 +114,17 @@ async function readFiles(
     }
     const damage = reader.end(name);
     spans += reader.spans;
+    isDamaged ||= !isIntact || (reader.spans > 0 && damage !== undefined);
     if (reader.spans === 0) notes.push(`${name} has no complete spans in a known format, and was ignored.`);
     else if (damage !== undefined && isIntact) notes.push(damage);
   }
+  const omitted = notes.splice(MAX_FILE_NOTES).length;
+  if (omitted > 0) notes.push(`The warnings about ${pluralize(omitted, "more file")} are omitted.`);
   const graph = buildCallGraph(table);
   const dropped = Array.from(table.dropped, ([reason, count]) => `${pluralize(count, "span")} ${reason}`);
   if (dropped.length > 0) notes.push(`Dropped ${formatWordList(dropped)}.`);
   const { length } = graph.services;
-  if (length > 0 && length <= MAX_SERVICES) return ok({ graph, manifests, notes, spans });
+  if (length > 0 && length <= MAX_SERVICES) return ok({ graph, manifests, notes, spans, isDamaged });
   const location = {
     file: files.length === 1 ? files[0]!.name : pluralize(files.length, "file"),
     line: 0,

@@ -40,15 +40,35 @@ const MIN_REQUESTS = 5;
 const [EVEN_VARIATION, BURSTY_VARIATION] = [0.4, 1.6];
 const MIN_SPACING_SAMPLES = 50;
 
-/** @param samplingRate - The fraction of requests that were traced. It overrides what the spans state. */
+/** What is known about requests that are missing from the traces. */
+export interface Coverage {
+  /** The fraction of requests that were traced, if the user states it. It overrides what the spans state. */
+  readonly samplingRate: number | undefined;
+  /** Whether a file is truncated or has invalid parts. */
+  readonly isDamaged: boolean;
+}
+
+/** If a larger fraction of an endpoint's spans is lost, their calls are among the requests without a parent. */
+const MAX_LOST = 0.05;
+
 export function inferLoad(
   { services, samplingRates, notes, toleranceUs }: CallGraph,
-  samplingRate: number | undefined,
+  { samplingRate, isDamaged }: Coverage,
 ): Load {
-  const entries = endpointsOf(services)
+  const endpoints = endpointsOf(services);
+  const incomplete = new Set(
+    endpoints.filter(
+      ({ requests }) =>
+        isDamaged || requests.filter(({ source }) => source === "lost").length > MAX_LOST * requests.length,
+    ),
+  );
+  const entries = endpoints
     .flatMap(({ requests }) => {
       const own = requests.filter(({ caller }) => caller === undefined);
-      return 2 * own.length > requests.length ? own : own.filter(({ isOrphan }) => !isOrphan);
+      const isOutside =
+        2 * own.length > requests.length &&
+        !requests.some(({ caller }) => caller !== undefined && incomplete.has(caller.endpoint));
+      return isOutside ? own : own.filter(({ isOrphan }) => !isOrphan);
     })
     .sort((a, b) => a.startUs - b.startUs);
   const recordings = splitAtGaps(entries);
@@ -75,6 +95,11 @@ export function inferLoad(
     notes.push(
       `The traces are a sample of ${formatPercent(entries.length / total, 1)} of the requests. The load is scaled up, but a sample hides queueing: limits are lower bounds, and service times include any waits.`,
     );
+  const [failedWeight, usualWeight] = [true, false].map((one) =>
+    mean(entries.filter(({ hasFailed }) => hasFailed === one).map(weightOf)),
+  );
+  if (failedWeight! > 0 && 1.5 * failedWeight! < usualWeight!)
+    notes.push("The sample keeps failed requests more often than others, so the error rates are too high.");
   if (isEvenlySpaced)
     notes.push(
       "The requests arrive evenly spaced, as from a load generator such as k6. The scenario uses Poisson arrivals, as from independent users, which overload a system sooner. The latency comparison uses `arrivals: constant`.",
@@ -84,7 +109,7 @@ export function inferLoad(
     notes.push(
       `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals at the same rate, which do not slow down with the system, so its latency can be much higher.`,
     );
-  if (variation > BURSTY_VARIATION)
+  if (variation > BURSTY_VARIATION && !isDamaged)
     notes.push(
       "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so it can queue less than the recorded system did.",
     );
@@ -106,6 +131,8 @@ export function inferLoad(
     const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}`;
     if (some.some(({ isMistimed }) => isMistimed))
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
+    if (isDamaged)
+      return { value, perSecond: own, basis: "lower bound", detail: `${evidence}, but a file is damaged` };
     const isKnown = isSampled || samplingRate !== undefined;
     return {
       ...measured(value, isKnown ? evidence : `${evidence}, if every request was traced`),

@@ -100,6 +100,8 @@ class ManifestMerger {
   readonly #services = new Map<string, ImportedService[]>();
   /** The service and the main container of each workload, by its name. */
   readonly #workloads = new Map<string, { service: ImportedService; container: Record<string, unknown> }>();
+  /** The names of the workloads that have an autoscaler. */
+  readonly #autoscaled = new Set<unknown>();
   readonly #ignored = new Map<string, string[]>();
   readonly #notes: string[] = [];
 
@@ -116,6 +118,9 @@ class ManifestMerger {
       if (service === undefined) this.#ignore("no service in the traces has their name", manifest);
       else addToGroup(workloads, service, manifest);
     }
+    for (const { kind, spec } of manifests)
+      if (kind === "HorizontalPodAutoscaler")
+        this.#autoscaled.add(valueAtPath(spec, ["scaleTargetRef", "name"]));
     for (const [service, own] of workloads) this.#applyWorkloads(service, this.#versionsOf(service, own));
     for (const manifest of manifests)
       if (manifest.kind === "HorizontalPodAutoscaler") this.#applyAutoscaler(manifest);
@@ -224,6 +229,8 @@ class ManifestMerger {
     if (counts.some((count) => count !== undefined)) {
       const replicas = counts.reduce<number>((total, count = 1) => total + count, 0);
       if (replicas === 0) this.#ignore("a traced service must have a replica", first, "replicas: 0");
+      else if (service.hasInstances && this.#autoscaled.has(first.name))
+        this.#ignore("the traces show how many the autoscaler kept", first, "the replicas");
       else this.#setReplicas(service, replicas, source);
     }
     for (const manifest of workloads) {
@@ -256,7 +263,7 @@ class ManifestMerger {
     const divided = ({ value }: Finding): Finding => ({
       value: share(value),
       basis: "assumed",
-      detail: `the traces show one process with ${value as number}, which is divided among the replicas`,
+      detail: `the traces show one process with ${value as number}, which is divided among the replicas and rounded up, to ${share(value) * replicas} in total`,
       alternative: value,
     });
     for (const [name, size] of pools ?? []) pools!.set(name, divided(size as Finding));

@@ -12,7 +12,7 @@ import {
 } from "../../base/index.ts";
 import { isRead } from "./conventions.ts";
 import { formatMeasured } from "./distribution.ts";
-import { inferLoad, type Load } from "./load.ts";
+import { inferLoad, type Coverage, type Load } from "./load.ts";
 import { Namespace } from "./names.ts";
 import {
   attemptsOf,
@@ -95,14 +95,10 @@ const LATE_ENDS = "spans go on long after the response, and callers wait for tha
 /** A run has about this many requests, within these durations. */
 const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
 
-/**
- * Infers the system behind a call graph, and adds to the graph's notes.
- *
- * @param samplingRate - The fraction of requests that were traced, if the user states it.
- */
-export function inferModel(graph: CallGraph, samplingRate: number | undefined): Model {
+/** Infers the system behind a call graph, and adds to the graph's notes. */
+export function inferModel(graph: CallGraph, coverage: Coverage): Model {
   const shedding = refineCalls(graph);
-  return new ModelBuilder(graph, inferLoad(graph, samplingRate), shedding).build();
+  return new ModelBuilder(graph, inferLoad(graph, coverage), shedding).build();
 }
 
 /** Returns whether a service only sends requests, one per trace, to one other service, as a load generator does. */
@@ -234,6 +230,7 @@ class ModelBuilder {
         ? undefined
         : findLimitBeforeSpans(requestsOf(service), this.#waits, toleranceUs);
       if (limit?.isReached === true) return limit;
+      if (limit?.brokerWaitUs !== undefined) return { ...inSpans[at]!, brokerWaitUs: limit.brokerWaitUs };
       for (const [caller, attempts] of attemptsByCaller(service)) {
         const pool = this.#clients.has(caller) ? undefined : findPool(attempts, this.#waits, toleranceUs);
         if (pool !== undefined) this.#addPool(caller, [service], pool);
@@ -278,6 +275,8 @@ class ModelBuilder {
         `The replicas of ${label} have different limits, from ${uneven.atLeast} to at least ${uneven.highest}. The scenario gives all of them the lowest, because that replica saturates first under an even load. Its latency is then too high.`,
       imbalance !== undefined &&
         `The load of ${label} is uneven: its busiest replica does ${imbalance.toFixed(1)} times an equal share of the work, as with a hot shard or a standby. The scenario spreads the load evenly, so with all replicas it would overstate the capacity by that factor. Check \`replicas\`.`,
+      limit.brokerWaitUs !== undefined &&
+        `The messages of ${label} wait ${formatMeasured(limit.brokerWaitUs)} on average, but not as in one queue. The cause can be partitions, several consumer groups, redeliveries or polling. The scenario and the latency comparison omit this wait, and the real capacity can be much lower.`,
       overlong > 0 &&
         `The service times of ${label} omit ${pluralize(overlong, "span")} that lasted far longer than the others without holding a slot. The cause can be a stream or a wrong end time.`,
     ];
@@ -302,7 +301,7 @@ class ModelBuilder {
     const cause =
       pools !== undefined
         ? `the waits for ${pools}`
-        : limit.hasContention
+        : limit.hasContention || limit.brokerWaitUs !== undefined
           ? "unexplained waits"
           : hasLateEnds && "spans that end late";
     if (cause !== false)

@@ -36,6 +36,7 @@ export function markTimeouts(attempts: readonly Request[]): void {
   for (const attempt of attempts)
     if (attempt.outcome === "unanswered")
       attempt.outcome = hasStatus ? "timeout" : attempt.hasFailed ? "error" : "ok";
+  markRelayedTimeouts(attempts);
   const successes = sortedOf(attempts.filter(({ outcome }) => outcome === "ok").map(callTimeOf));
   const slowestUs = successes.length === 0 ? Infinity : percentile(successes, 0.995);
   const late = attempts.filter(
@@ -47,6 +48,26 @@ export function markTimeouts(attempts: readonly Request[]): void {
   const times = sortedOf(late.map(callTimeOf));
   if (late.length >= 3 && percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * times[0]!)
     for (const attempt of late) attempt.outcome = "timeout";
+}
+
+/**
+ * Turns timeouts into errors if the server responded with the timeout of its own call, as with DEADLINE_EXCEEDED. If
+ * the caller's timer had fired instead, the caller's times would vary less than those of the server's call.
+ */
+function markRelayedTimeouts(attempts: readonly Request[]): void {
+  const relayed = attempts.flatMap((outer) => {
+    const { outcome, hasFailed, source, startUs, endUs, calls } = outer;
+    if (outcome !== "timeout" || !hasFailed || source !== "server" || endUs - startUs > callTimeOf(outer))
+      return [];
+    const inner = calls.findLast((call) => call.outcome !== "ok");
+    return inner === undefined ? [] : { outer, inner };
+  });
+  if (relayed.length === 0) return;
+  const [outerUs, innerUs] = (["outer", "inner"] as const).map((side) => {
+    const times = sortedOf(relayed.map((pair) => callTimeOf(pair[side])));
+    return percentile(times, 0.75) - percentile(times, 0.25);
+  }) as [number, number];
+  if (innerUs <= outerUs) for (const { outer } of relayed) outer.outcome = "error";
 }
 
 /** An outage has this many failures among consecutive requests. */

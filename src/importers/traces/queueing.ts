@@ -4,6 +4,7 @@ import {
   createMoments,
   type Moments,
   groupBy,
+  mean,
   percentile,
   popFromHeap,
   pushOnHeap,
@@ -82,6 +83,8 @@ export interface ServerLimit extends Limit {
   readonly byEndpoint?: ReadonlyMap<Endpoint, ServerLimit>;
   /** The endpoints that take no slot, and that would use too little of the limit to matter. */
   readonly bypassing?: ReadonlySet<Endpoint>;
+  /** Set if a consumer's messages wait although no limit explains it, to their mean wait. */
+  readonly brokerWaitUs?: number;
   /** The requests whose spans are too long to have held a slot, unlike the others of their endpoints. */
   readonly overlong?: ReadonlySet<Request>;
 }
@@ -262,7 +265,7 @@ export function findLimitBeforeSpans(
   requests: readonly Request[],
   waits: CallWaits,
   toleranceUs: number,
-): Limit {
+): ServerLimit {
   const isMessage = ({ source, hasClientSpan, topic }: Request): boolean =>
     source === "server" && hasClientSpan && topic !== undefined;
   // A message waits in its broker. The time since it was sent includes the offset of the clocks, as `transitUs` does.
@@ -274,7 +277,7 @@ export function findLimitBeforeSpans(
     isConsumer ? call.startUs - call.sentUs : overheadOf(call, waits);
   const transitUs = calls.length === 0 ? 0 : percentile(sortedOf(calls.map(delayOf)), 0.1);
   const leastUs = isConsumer ? calls.reduce((least, call) => Math.min(least, delayOf(call)), 0) : 0;
-  return limitOf(
+  const limit = limitOf(
     calls,
     {
       replicaOf: ({ instance }) => instance,
@@ -285,7 +288,29 @@ export function findLimitBeforeSpans(
     (call, waitUs) => waits.insideUs.set(call, (waits.insideUs.get(call) ?? 0) + waitUs),
     toleranceUs,
   );
+  if (!isConsumer) return limit;
+  if (!limit.isReached) {
+    const waitUs = mean(calls.map(delayOf)) - transitUs;
+    const isLong =
+      waitUs > Math.max(MIN_BROKER_WAIT * mean(calls.map(durationOf)), 2 * (HANDOFF_US + toleranceUs));
+    return calls.length >= MIN_MESSAGES && isLong ? { ...limit, brokerWaitUs: waitUs } : limit;
+  }
+  // Behind a lasting backlog, any limit explains the waits. The spans then show how many workers were busy.
+  const [busy] = sortedOf(
+    Array.from(groupBy(calls, ({ instance }) => instance).values(), (own) => {
+      own.sort((a, b) => a.startUs - b.startUs);
+      return peakOverlap(
+        own.map(({ startUs }) => startUs),
+        own.map(({ endUs }) => endUs),
+        toleranceUs,
+      );
+    }),
+  );
+  return busy! > limit.atLeast ? { ...limit, atLeast: busy! } : limit;
 }
+
+/** Messages wait for a worker if their mean delay exceeds this fraction of their work, among at least this many. */
+const [MIN_BROKER_WAIT, MIN_MESSAGES] = [0.25, 30];
 
 /** Returns the size of the pool that one service has for its calls to another, or undefined if none was exhausted. */
 export function findPool(

@@ -229,9 +229,26 @@ class GraphBuilder {
     const linked = new Map(
       Array.from(table.links, ([row, ids]) => [row, ids.map((id) => rows.get(id)).filter(isProducer)]),
     );
+    const idle = this.#findIdlePolls(kept);
+    for (const row of idle) linked.delete(row);
     const polls = this.#detachFromPolls(linked);
+    for (const row of idle) polls.add(row);
     this.#sort(polls.size === 0 ? kept : kept.filter((row) => !polls.has(row)));
     return linked;
+  }
+
+  /** Returns the spans without children that only fetch messages, if other spans of their process handle them. */
+  #findIdlePolls(rows: readonly number[]): number[] {
+    if (!this.#table.operations.values.some(({ isPoll }) => isPoll)) return [];
+    const processOf = (row: number): number => this.#table.get(row, COLUMN.process);
+    const isPoll = (row: number): boolean => this.#operationOf(row).isPoll;
+    const handlers = new Set(
+      rows.filter((row) => this.#operationOf(row).kind === "consumer" && !isPoll(row)).map(processOf),
+    );
+    const parents = new Set(
+      rows.map((row) => this.#parents[row]!).filter((row) => row !== NO_ROW && isPoll(row)),
+    );
+    return rows.filter((row) => isPoll(row) && handlers.has(processOf(row)) && !parents.has(row));
   }
 
   /**
@@ -253,6 +270,7 @@ class GraphBuilder {
       peer: "",
       isProduct: false,
       address: "",
+      isPoll: false,
     });
     const polls = new Set<number>();
     for (const [poll, rows] of groupBy([...linked.keys()].filter(isPolled), (row) => parents[row]!)) {

@@ -4,6 +4,7 @@ import { addToGroup, createDigest, isRecord, mixString, pluralize } from "../../
 import {
   addressOf,
   isPath,
+  isPoll,
   operationOf,
   outcomeOf,
   OUTCOMES,
@@ -25,6 +26,7 @@ export interface Operation {
   /** Whether `peer` is only the kind of a database, so that different addresses can be different systems. */
   readonly isProduct: boolean;
   readonly address: string;
+  readonly isPoll: boolean;
 }
 
 /** The columns of a span. An ID is a 53-bit hash of the trace and span IDs, and a missing parent is 0. */
@@ -108,8 +110,8 @@ export class SpanTable {
 
   #operationIndexOf(span: RawSpan): number {
     const [name, peer, address] = [operationOf(span), peerOf(span), addressOf(span)];
-    const hasPath = isPath(span, name);
-    const prefix = `${span.kind} ${hasPath}\n${peer}\n${address}\n`;
+    const [hasPath, polls] = [isPath(span, name), isPoll(span)];
+    const prefix = `${span.kind} ${hasPath} ${polls}\n${peer}\n${address}\n`;
     let index = this.#operationCache.get(prefix + name);
     if (index === undefined) {
       const words = wordsOf(name, hasPath);
@@ -120,6 +122,7 @@ export class SpanTable {
         peer,
         isProduct: peer === productOf(span.attributes),
         address,
+        isPoll: polls,
       });
       if (this.#operationCache.size === MAX_CACHED_NAMES) this.#operationCache.clear();
       this.#operationCache.set(prefix + name, index);
@@ -250,11 +253,12 @@ export async function decodeText(
   const inflate = (bytes: Uint8Array, isLast: boolean): boolean => {
     try {
       gunzip.push(bytes, isLast);
+      return true;
     } catch {
       return false;
+    } finally {
+      for (const piece of inflated.splice(0)) deliver(piece);
     }
-    for (const piece of inflated.splice(0)) deliver(piece);
-    return true;
   };
   let isGzip: boolean | undefined;
   for await (const chunk of chunks) {

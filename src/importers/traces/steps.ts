@@ -6,6 +6,7 @@ import {
   percentile,
   reachable,
   standardDeviation,
+  sum,
 } from "../../base/index.ts";
 import { driftOf, peakOverlap } from "./concurrency-limit.ts";
 import { fitDistribution } from "./distribution.ts";
@@ -81,6 +82,10 @@ const MIN_FALLBACKS = 5;
 const MAX_DRIFT = 0.3;
 const DRIFT =
   "consecutive requests are slow together, so a service time includes waits, as for a lock, or a slow period";
+
+const DEPENDENT = "calls that depend on each other are drawn independently";
+/** Fewer requests do not show how much the number of their calls varies. */
+const MIN_CHOICES = 100;
 
 const QUORUM =
   "requests succeed before all of their calls have ended, as with a quorum or hedging, and wait for them only in the scenario";
@@ -393,6 +398,12 @@ class StepBuilder {
         Math.min(one, other) >= MIN_FALLBACKS && Math.abs(correlation) > Math.max(0.3, 5 / Math.sqrt(total))
       );
     };
+    // A choice of one among many calls correlates each pair only weakly, but keeps their number constant.
+    const counts = grouped.map((calls) => [...calls.keys()].filter((group) => optional.has(group)).length);
+    const independent = sum(
+      Array.from(optional, ({ counts: { length } }) => (length / total) * (1 - length / total)),
+    );
+    if (total >= MIN_CHOICES && standardDeviation(counts) ** 2 < independent / 2) this.caveats.add(DEPENDENT);
     for (const group of optional)
       for (const other of groups)
         if (
@@ -401,7 +412,7 @@ class StepBuilder {
             areRelated(group.counts.length, other.counts.length, group.pairs.get(other)?.both ?? 0)) ||
             areRelated(group.counts.length, other.failedIn.length, afterFailureOf(other, group)))
         )
-          this.caveats.add("calls that depend on each other are drawn independently");
+          this.caveats.add(DEPENDENT);
   }
 
   /** Returns a step for work that a request does `times` times on average, or none if it is too little. */

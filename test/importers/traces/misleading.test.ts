@@ -1,4 +1,5 @@
 /** Imports recordings in which the obvious reading is wrong. Each generator has the true values. */
+import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import {
   compareLatencies,
@@ -706,4 +707,102 @@ it("does not measure the probability of a call whose client spans were lost", as
     ),
   );
   expect(text).toMatch(/home:.*# assumed.*client spans were lost/);
+});
+
+it.each([
+  ["relayed", (leadMs: number) => leadMs + 200, "30s"],
+  ["own", () => 200, "200ms"],
+])("tells a %s timeout by which call's time is constant", async (_, failsAfter, timeout) => {
+  const { at } = await importedSpans(
+    traces(300, 0.5, (t, i, random) => {
+      const leadMs = 2 + 4 * random();
+      const [end, failure] =
+        i % 10 === 0 ? [t + failsAfter(leadMs), { error: "deadline exceeded" }] : [t + 50, {}];
+      const inner = call("mid", db(t + leadMs + 1, end - 2), {
+        from: t + leadMs - 1,
+        to: end - 1,
+        ...failure,
+      });
+      const mid = db(t + 1, end - 1, { service: "mid", children: [inner], ...failure });
+      return web(t - 1, end + 1, [call("web", mid, failure)], failure);
+    }),
+  );
+  expect(at("services.web.policies.mid.timeout")).toBe(timeout);
+});
+
+describe("a consumer", () => {
+  const attributes = { "messaging.destination.name": "orders" };
+  /** `startOf` returns the time at which the work on a message begins. */
+  const consumed = (
+    perSecond: number,
+    startOf: (at: number, work: number, index: number) => number,
+  ): Span[] =>
+    traces(1_500, perSecond, (t, i, random) => {
+      const work = workOf(random);
+      const start = startOf(t + 3, work, i);
+      const children = [db(start, start + work, { kind: "consumer", attributes })];
+      return web(t, t + 5, [
+        { service: "web", kind: "producer", id: `p${i}`, from: t + 1, to: t + 2, attributes, children },
+      ]);
+    });
+
+  it.each([2, 8])("behind a backlog has its %d workers", async (workers) => {
+    const { at } = await importedSpans(consumed(12 * workers, slots(workers)));
+    expect(at("services.db.concurrency")).toBe(workers);
+  });
+
+  it("with a hot partition does not seem to have no limit", async () => {
+    const partitions = [slots(1), slots(1), slots(1)];
+    const { text, notes } = await importedSpans(
+      consumed(12, (t, work, i) => partitions[Math.max(0, (i % 5) - 2)]!(t, work)),
+    );
+    expect(notes).toMatch(/The messages of db wait .* partitions/);
+    expect(text).toMatch(/concurrency: \d+ # assumed: unexplained waits/);
+  });
+
+  it.each(["client", "consumer"] as const)("does no work in a %s span that only receives", async (kind) => {
+    const roots = consumed(5, slots(4));
+    const polls = roots.map(({ from }, i) =>
+      db(from + 2, from + 3, {
+        kind,
+        name: "receive orders",
+        attributes: { ...attributes, "messaging.operation.type": "receive" },
+        links: [[i, `p${i}`]],
+      }),
+    );
+    const [plain, polled] = await Promise.all([importedSpans(roots), importedSpans([...roots, ...polls])]);
+    expect(polled.text).toBe(plain.text);
+  });
+});
+
+describe("a truncated file", () => {
+  const lines = toOtlp(
+    traces(400, 5, (t) =>
+      web(t, t + 20, [
+        call("web", db(t + 2, t + 18, { service: "mid", children: [call("mid", db(t + 5, t + 15))] })),
+      ]),
+    ),
+  ).split("\n");
+
+  it.each(["web", "mid"])("of %s adds no load to the services behind it", async (service) => {
+    const [own, others] = [true, false].map((isOwn) =>
+      lines.filter((line) => line.includes(`"${service}"`) === isOwn).join("\n"),
+    );
+    const { at, text } = await imported([own!.slice(0, Math.floor(0.4 * own!.length) + 9), others!]);
+    expect(Object.keys(at("clients") as object)).toEqual(["users"]);
+    expect(text).toMatch(/rate: [45](?:\.\d+)?\/s # lower bound/);
+  });
+});
+
+it("does not measure a choice of one among many calls", async () => {
+  const { text } = await importedSpans(
+    traces(400, 1, (t, i) => around(db(t, t + 5, { service: `db-${"abcdefghijklmnopqrst"[i % 20]!}` }))),
+  );
+  expect(text).toMatch(/home:.*# assumed.*drawn independently/);
+});
+
+it("reads all of a gzip stream that other bytes follow", async () => {
+  const packed = gzipSync(toOtlp(traces(300, 5, (t) => db(t, t + 5))));
+  const { system } = await imported([Buffer.concat([packed, Buffer.alloc(512)])]);
+  expect(system.summary).toContain("300 spans");
 });
