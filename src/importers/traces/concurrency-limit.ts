@@ -252,7 +252,7 @@ export function findLimit(replicas: readonly Visits[], toleranceUs: number): Lim
   const overlaps = new Map(replicas.map((one) => [one, overlapsOf(one.arrivalsUs, one.endsUs, toleranceUs)]));
   let peak = 1;
   for (const counts of overlaps.values()) for (const count of counts) peak = Math.max(peak, count + 1);
-  const fifo = fitLimit(replicas, peak, false, toleranceUs);
+  const fifo = fitSteadyLimit(replicas, peak, toleranceUs);
   const crowding = fitOf(replicas, (visits) => overlaps.get(visits)!, toleranceUs);
   // A class with little variance, such as a health check, dominates the common slope.
   const minCount = MIN_CLASS * countOf(replicas);
@@ -292,7 +292,41 @@ function findUnevenLimit(replicas: readonly Visits[], toleranceUs: number): Limi
   return { ...lowest, isExact: false, highest, residual, waitsUs: replicas.map(waitsOf) };
 }
 
-function fitLimit(replicas: readonly Visits[], peak: number, isLifo: boolean, toleranceUs: number): Limit {
+/** The number of periods in which a limit is tested separately. */
+const PERIODS = 4;
+
+/**
+ * Returns the limit of a FIFO queue, unless a period contradicts it. A pause makes too low a limit fit best, because
+ * that explains the long work of the stalled visits as waits. A limit can also change.
+ */
+function fitSteadyLimit(replicas: readonly Visits[], peak: number, toleranceUs: number): Limit {
+  const whole = fitLimit(replicas, peak, false, toleranceUs);
+  if (!whole.isReached) return whole;
+  const periods = Array.from({ length: PERIODS }, (_, period) => {
+    const parts = replicas.map(({ arrivalsUs, endsUs, elapsedUs, classes }) => {
+      const [from, to] = [period, period + 1].map((edge) => Math.round((edge * classes.length) / PERIODS));
+      return {
+        arrivalsUs: arrivalsUs.subarray(from, to),
+        endsUs: endsUs.subarray(from, to),
+        elapsedUs: elapsedUs.subarray(from, to),
+        classes: classes.slice(from, to),
+      };
+    });
+    return fitLimit(parts, peak, false, toleranceUs);
+  });
+  const least = Math.max(0, ...periods.map(({ atLeast, isExact }) => (isExact ? atLeast : 0)));
+  if (least <= whole.atLeast) return whole;
+  const raised = fitLimit(replicas, peak, false, toleranceUs, least);
+  return { ...raised, isExact: false, hasContention: true };
+}
+
+function fitLimit(
+  replicas: readonly Visits[],
+  peak: number,
+  isLifo: boolean,
+  toleranceUs: number,
+  least = 1,
+): Limit {
   const waitsOf = isLifo ? lifoWaitsOf : fifoWaitsOf;
   const fits = new Map<number, Fit>();
   const fit = (limit: number): Fit => {
@@ -306,7 +340,7 @@ function fitLimit(replicas: readonly Visits[], peak: number, isLifo: boolean, to
     return fits.get(slots)!;
   };
   const lowest = leastPassing(
-    1,
+    least,
     peak,
     (slots) => fit(slots).violations <= Math.max(1, MAX_VIOLATIONS * fit(slots).waited),
   );

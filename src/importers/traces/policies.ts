@@ -228,9 +228,24 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
   const attempts = calls.concat(chains.flatMap((chain) => chain.slice(1)));
   const cut = findCutAttempts(chains, toleranceUs);
   const whole = cut.size === 0 ? attempts : attempts.filter((one) => !cut.has(one));
-  const policy: Findings = new Map([["timeout", timeoutOf(whole, toleranceUs)]]);
+  const policy: Findings = new Map([["timeout", withGrowth(timeoutOf(whole, toleranceUs), chains)]]);
   if (cut.size >= MIN_OWN_FAILURES) policy.set("deadline", deadlineOf(calls, cut, toleranceUs));
   return policy.set("retry", retryOf(chains, calls.length, cut));
+}
+
+/** Marks a timeout as assumed if retries often last longer than the attempts that timed out before them. */
+function withGrowth(timeout: Finding, chains: readonly (readonly Request[])[]): Finding {
+  const retried = chains.filter((chain) => chain.length > 1 && chain[0]!.outcome === "timeout");
+  const longer = retried.filter(([first, second]) => callTimeOf(second!) > 1.25 * callTimeOf(first!));
+  if (timeout.basis !== "measured" || longer.length < Math.max(MIN_OWN_FAILURES, 0.05 * retried.length))
+    return timeout;
+  const alternative = formatMeasured(slowestOf(retried.flat()));
+  return {
+    ...timeout,
+    basis: "assumed",
+    detail: "that of the first attempt; retries waited longer",
+    alternative,
+  };
 }
 
 /** Returns the last attempts that were abandoned sooner than the timeout of the attempts before them. */
@@ -400,7 +415,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
       .slice(1)
       .map((retry, index) => ({ index, us: Math.max(0, retry.sentUs - chain[index]!.receivedUs) })),
   );
-  const [first, second] = Array.from(groupBy(waits, ({ index }) => index).values(), (group) =>
+  const [first, second, ...later] = Array.from(groupBy(waits, ({ index }) => index).values(), (group) =>
     sortedOf(group.map(({ us }) => us)),
   );
   // The ends of a uniform range, from two quantiles that a late timer does not move.
@@ -411,7 +426,14 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
   const isGrowthKnown = second !== undefined && second.length >= (hasJitter ? MIN_BACKOFFS : 1);
   const growth = isGrowthKnown ? percentile(second, 0.5) / Math.max(1, percentile(first!, 0.5)) : undefined;
   const backoffUs = hasJitter ? highUs + marginUs : percentile(first!, 0.5);
+  // Among waits that grew, the latest one with enough samples shows any cap.
+  const last = later.findLastIndex(({ length }) => length >= (hasJitter ? MIN_BACKOFFS : 1));
+  const lastGrowth =
+    last < 0 ? Infinity : percentile(later[last]!, 0.5) / Math.max(1, percentile(first!, 0.5));
+  const isCapped = growth !== undefined && growth > 1.25 && lastGrowth < 0.7 * growth ** (last + 2);
+  const cap = formatMeasured(Number((backoffUs * Math.max(1, isCapped ? lastGrowth : 1)).toPrecision(2)));
   return [
+    ...(isCapped ? [["maxBackoff", measured(cap, "later waits stopped growing")] as [string, Finding]] : []),
     [
       "initialBackoff",
       measured(

@@ -119,10 +119,10 @@ export function findServerLimit(service: Service, waits: CallWaits, toleranceUs:
   const all = requestsOf(service);
   const quick = quickFailuresOf(service);
   const requests = all.filter((request) => request.source !== "lost" && !quick.has(request));
-  const partOf = (some: readonly Request[]): Part => fitPart(some, waits, toleranceUs);
-  const shared = partOf(requests);
   const longUs = requests.length === 0 ? 0 : OVERLONG * percentile(sortedOf(requests.map(durationOf)), 0.99);
   const isLong = (request: Request): boolean => durationOf(request) > longUs;
+  const partOf = (some: readonly Request[]): Part => fitPart(some, waits, toleranceUs, isLong);
+  const shared = partOf(requests);
   const withoutBypass = (part: Part): Part[] => {
     const bypasses = (one: Request): boolean =>
       part.limit.unaffected?.has(one.endpoint) === true || isLong(one);
@@ -222,7 +222,13 @@ function joinParts(parts: readonly Part[]): ServerLimit {
 const leadOf = (request: Request, { delayed }: CallWaits): number =>
   delayed.has(request.calls[0]!) ? NaN : leadEndOf(request) - request.startUs;
 
-function fitPart(requests: readonly Request[], waits: CallWaits, toleranceUs: number): Part {
+/** @param isLong - Selects requests that hold a slot, but whose times would dominate the fit. */
+function fitPart(
+  requests: readonly Request[],
+  waits: CallWaits,
+  toleranceUs: number,
+  isLong: (request: Request) => boolean,
+): Part {
   const heldUntil = (endOf: View["endOf"]): Part => {
     for (const request of requests) request.queuedUs = 0;
     const limit = limitOf(
@@ -231,7 +237,7 @@ function fitPart(requests: readonly Request[], waits: CallWaits, toleranceUs: nu
         replicaOf: ({ instance }) => instance,
         arrivalOf: ({ startUs }) => startUs,
         endOf,
-        elapsedOf: (request) => leadOf(request, waits),
+        elapsedOf: (request) => (isLong(request) ? NaN : leadOf(request, waits)),
       },
       (request, waitUs) => (request.queuedUs = waitUs),
       toleranceUs,

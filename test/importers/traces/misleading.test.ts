@@ -806,3 +806,48 @@ it("reads all of a gzip stream that other bytes follow", async () => {
   const { system } = await imported([Buffer.concat([packed, Buffer.alloc(512)])]);
   expect(system.summary).toContain("300 spans");
 });
+
+it("does not take a pause for a lower limit", async () => {
+  const free = Array.from({ length: 8 }, () => 0);
+  const { at } = await importedSpans(
+    traces(2_500, 50, (t, _, random) => {
+      const start = Math.max(t, Math.min(...free));
+      const end = start + workOf(random);
+      // All work stops from 20 s to 22 s.
+      const paused = start < 22e3 && end > 20e3 ? end + 22e3 - Math.max(start, 20e3) : end;
+      free[free.indexOf(Math.min(...free))] = paused;
+      return db(t, paused);
+    }),
+  );
+  expect(at("services.db.concurrency")).toBe(8);
+});
+
+it("counts the slot that a rare slow request holds", async () => {
+  const acquire = slots(4);
+  const { at, notes } = await importedSpans(
+    traces(2_500, 20, (t, i, random) => {
+      const work = i % 250 === 100 ? 8_000 : workOf(random);
+      return db(t, acquire(t, work) + work);
+    }),
+  );
+  expect([at("services.db.concurrency"), notes]).toEqual([4, expect.not.stringContaining("without holding")]);
+});
+
+it("finds timeouts that grow with each attempt, and the cap of a backoff", async () => {
+  const { text, at } = await importedSpans(
+    traces(200, 0.05, (t, i) => {
+      if (i % 10 > 0) return around(db(t, t + 20));
+      let from = t;
+      const attempts = [100, 200, 400, 400, 0].map((waitMs, attempt) => {
+        const to = from + 200 * (attempt + 1);
+        const span = call("web", db(from + 1, to - 1), { error: "timeout" });
+        from = to + waitMs;
+        return span;
+      });
+      // Most calls succeed with their second attempt.
+      return web(t, from, i % 50 === 0 ? attempts : [attempts[0]!, call("web", db(t + 301, t + 599))]);
+    }),
+  );
+  expect(text).toMatch(/timeout: \S+ # assumed/);
+  expect(at("services.web.policies.db.retry.maxBackoff")).toBe("400ms");
+});
