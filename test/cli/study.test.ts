@@ -87,7 +87,7 @@ it("writes a decision record with the sections of MADR, and leaves the decision 
   const consequences = /### Consequences(.*)### Confirmation/s.exec(decided)![1];
   expect(consequences).toContain("Good, because it has the best latency mean: <10 ms>.");
   expect(consequences).toContain(
-    'Bad, because cost is <1,460.00>, which is 730.00 more than "small" (misses a requirement).',
+    'Bad, because cost is <1,460.00>, which is 730.00 more than "small" (that option misses a requirement).',
   );
 });
 

@@ -473,6 +473,40 @@ describe("short runs", () => {
     expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining("defers work")]);
   });
 
+  it.each([
+    ["cost < 2.5", "unknown"],
+    ["cost from 3s < 2.5", "missed"],
+  ])("with a call at the end of a slow request give %s as %s", async (limit, status) => {
+    // 100 requests per second cost 2.628 per month.
+    const system = systemOf(
+      `s: { concurrency: 999, endpoints: { pay: [{ serviceTime: 2s }, db] } }, ${DB}`,
+      "calls: s, arrivals: constant, policy: { timeout: 5s }",
+    );
+    const result = await run(`\n  seeds: 2\n  require: metric(${limit.replace(" <", ") <")}`, system);
+    expect(column(result)[0]!.status).toBe(status);
+  });
+
+  it.each([
+    ["", "unknown"],
+    [", for: 200ms", "met"],
+  ])("do not dilute a late crash that lasts (%s)", async (end, status) => {
+    const system = systemOf(
+      DB,
+      "calls: db, policy: { timeout: 100ms }",
+      `faults: [{ at: 9.3s, crash: db${end} }]`,
+    );
+    expect(column(await run("\n  seeds: 2\n  require: metric(availability) > 85%", system))[0]!.status).toBe(
+      status,
+    );
+  });
+
+  it("do not confirm a cost if the clients start late", async () => {
+    const [outcome] = column(
+      await run("\n  seeds: 2\n  require: metric(cost) < 2", systemOf(DB, "calls: db, from: 5s")),
+    );
+    expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining("starts at 5s")]);
+  });
+
   it("do not rule out a cache that is still filling", async () => {
     const result = await run(
       "\n  seeds: 3\n  candidates: { direct: { clients.users.calls: db }, cached: {} }\n  minimize: latency mean",

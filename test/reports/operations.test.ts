@@ -380,6 +380,11 @@ run: { until: 20s }`;
     );
   });
 
+  it("does not count a fault that repeats without end as one incident", async () => {
+    const yaml = `${small("api: { serviceTime: 5ms }", client("calls: api, rate: 10/s")).replace("until: 2s", "until: 30s")}faults: [{ at: 5s, pause: api, for: 2s, every: 10s }]`;
+    expect(await textOf("slo", yaml)).toContain("unknown, because the incident outlasts the run");
+  });
+
   it("repeats the scenario's warnings", async () => {
     expect(await textOf("slo", PAUSING)).toMatch(
       /Warnings about the scenario\s+- `services.api.pauses` has no effect/,

@@ -46,6 +46,8 @@ export interface SloRun {
   readonly hasRecovered: boolean;
   /** Why the run does not show whether the system has recovered. */
   readonly inconclusive: string | undefined;
+  /** Whether a fault repeats without end, so that the incident has none either. */
+  readonly isRepeating: boolean;
   /** For a run without faults, why a longer one can have more bad requests. */
   readonly unsteady: string | undefined;
   readonly exceededLimit: string | undefined;
@@ -99,6 +101,9 @@ export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Pars
     }),
     hasRecovered: (result.recovery?.kind ?? "recovered") === "recovered",
     inconclusive: result.recovery?.kind === "inconclusive" ? result.recovery.reason : undefined,
+    isRepeating: document.faults.some(
+      ({ every, until, disabled }) => every !== undefined && until === undefined && !disabled,
+    ),
     unsteady: isNormal || removal.length === 0 ? whyUnsteady(parsed.value, run) : undefined,
     exceededLimit: result.exceededLimit,
   });

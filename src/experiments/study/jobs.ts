@@ -1,5 +1,5 @@
 /** The jobs of a study: one that plans it, and one for each run. */
-import { ok, recordOf, type InputError, type Result } from "../../base/index.ts";
+import { formatInstant, ok, recordOf, referencesIn, type InputError, type Result } from "../../base/index.ts";
 import {
   boundedBelow,
   checksReferencedBy,
@@ -8,13 +8,16 @@ import {
   findMetric,
   findSkippedFaults,
   findUnbilledTraffic,
+  plannedFaults,
   Topology,
   type Measurement,
+  type Objective,
+  type Scenario,
   type Verdict,
 } from "../../scenario/index.ts";
 import { describeRareFailures, whyShortForCost, whyShortForRequests } from "./short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
-import { criteriaOf } from "./criteria.ts";
+import { criteriaOf, limitsAverage } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
 
 export type StudyJob =
@@ -52,6 +55,8 @@ export interface Observation extends Measurement {
 
 /** The metrics that are only lower bounds if some traffic is not billed. */
 const TRAFFIC_COSTS = ["cost", "traffic-cost", "cost-per-million-requests"];
+/** The metrics that do not depend on the requests. */
+const FIXED_COSTS = ["replica-cost", "storage-cost"];
 
 export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOutput, readonly InputError[]> {
   if (job.kind === "plan") return planStudy(source, job.only);
@@ -63,7 +68,12 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
   // Default checks would make every run record its history.
   const listed = parsed.value.document.checks === undefined ? [] : parsed.value.checks;
   const checks = Array.from(new Set([...listed, ...checksReferencedBy(claims)]));
-  const scenario = { ...parsed.value, claims, checks, violations: [] };
+  const finals = finalObjectivesOf(parsed.value, criteria, job.seed);
+  const metrics = [
+    ...parsed.value.metrics,
+    ...Array.from(finals.values(), ({ request }) => ({ ...request, text: "" })),
+  ];
+  const scenario = { ...parsed.value, claims, checks, metrics, violations: [] };
   const run = createRun(scenario, { seed: job.seed, record: "least", analyzesRecovery: true });
   while (run.advance() === "running");
   const { cluster, exceededLimit } = run;
@@ -78,25 +88,47 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     return ok({ fingerprint, observations, checks: {}, exceededLimit });
   }
   const document = { ...scenario.document, checks };
+  const measuredObjectives = [...objectives, ...finals.values()];
   const report = evaluateRun({ ...scenario, document, metrics: [] }, cluster, {
     isObjective: true,
     omitsRecovery: true,
     bounded: claims.flatMap(({ expression }) => boundedBelow(expression)),
-    objectives,
+    objectives: measuredObjectives,
   });
   const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
   const ofRequests = whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, job.seed);
-  const ofCost = whyShortForCost(scenario, run);
-  const observations = criteria.map(({ claim, objective }): Observation => {
+  const { invoke, inFlight } = report.operations;
+  const whyShort = (request: Objective["request"]): string | undefined => {
+    // A metric with its own end asks about that part of the run, not about the long term.
+    if (request.toUs !== undefined || findMetric(request.name)!.readsRecovery) return undefined;
+    if (!findMetric(request.name)!.needsPrices) return ofRequests;
+    return FIXED_COSTS.includes(request.name)
+      ? undefined
+      : whyShortForCost(scenario, run, inFlight / invoke, request.fromUs);
+  };
+  const observations = criteria.map(({ criterion, claim, objective }): Observation => {
     const measured = objective && report.measurements![objectives.indexOf(objective)]!;
     const result = claim && report.claims[claims.indexOf(claim)]!;
-    // A metric with its own end asks about that part of the run, not about the long term.
-    const metric =
-      objective?.request.toUs === undefined ? objective && findMetric(objective.request.name) : undefined;
+    const final =
+      objective && report.measurements![measuredObjectives.indexOf(finals.get(objective)!)]?.value;
+    const isMissedAtEnd =
+      typeof final === "number" &&
+      (criterion.isHigherBetter ? final < criterion.limit! : final > criterion.limit!);
+    const requests = objective
+      ? [objective.request]
+      : referencesIn(claim!.expression).flatMap(({ metric }) => metric ?? []);
     const short =
-      metric === undefined || metric.readsRecovery ? undefined : metric.needsPrices ? ofCost : ofRequests;
+      requests.map(whyShort).find(Boolean) ??
+      (isMissedAtEnd
+        ? `it is missed from ${formatInstant(finals.get(objective!)!.request.fromUs!)} on, after the last fault, so a longer run may miss it. Limit its time span with \`from\` and \`to\``
+        : undefined);
     if (short !== undefined && (result?.verdict ?? "valid") === "valid")
-      return { transient: short, ...measured!, ...(result && { verdict: "unknown", evidence: short }) };
+      return {
+        transient: short,
+        value: null,
+        ...measured,
+        ...(result && { verdict: "unknown", evidence: short }),
+      };
     if (
       unbilled !== undefined &&
       typeof measured?.value === "number" &&
@@ -111,11 +143,12 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     }
     if (claim === undefined || result === undefined) return measured!;
     // A month repeats the run, which overstates a cost that belongs to the warm-up.
-    const atypical = measured?.value === null ? measured.note : measured?.transient;
+    const atypical = measured?.value === null ? measured.note : (measured?.transient ?? short);
     if (
       result.verdict === "invalid" &&
       atypical !== undefined &&
-      findMetric(objective!.request.name)!.needsPrices
+      objective !== undefined &&
+      findMetric(objective.request.name)!.needsPrices
     )
       return { ...measured!, verdict: "unknown", evidence: `the run is not typical of a month: ${atypical}` };
     // `check(…) == valid` is false for a check without a verdict, but the run then shows no violation.
@@ -145,4 +178,31 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     ...(skipped && { skippedFault: `"${skipped.text}" had no effect: ${skipped.why}` }),
     ...(growingBacklog !== undefined && { growingBacklog }),
   });
+}
+
+/**
+ * The time before a lasting fault dilutes an average. For each limit on one, returns the same objective for the second
+ * half of the time after the last fault has started or ended.
+ */
+function finalObjectivesOf(
+  scenario: Scenario,
+  criteria: ReturnType<typeof criteriaOf>,
+  seed: string,
+): Map<Objective, Objective> {
+  const changeUs = plannedFaults(scenario, seed)
+    .flatMap(({ atUs, entry, disabled }) => {
+      const fault = disabled || entry === undefined ? undefined : scenario.document.faults[entry]!;
+      return fault === undefined ? [] : [atUs, atUs + (("for" in fault && fault.for) || 0)];
+    })
+    .reduce((latest, us) => (us < scenario.untilUs ? Math.max(latest, us) : latest), 0);
+  const finalUs = Math.round((changeUs + scenario.untilUs) / 2);
+  return new Map(
+    criteria.flatMap(({ criterion, claim, objective }) => {
+      if (claim === undefined || objective === undefined || !limitsAverage(criterion)) return [];
+      const { name, fromUs = 0, toUs } = objective.request;
+      return toUs !== undefined || fromUs >= changeUs || findMetric(name)!.readsRecovery === true
+        ? []
+        : [[objective, { ...objective, request: { ...objective.request, fromUs: finalUs } }] as const];
+    }),
+  );
 }

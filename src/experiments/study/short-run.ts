@@ -5,6 +5,7 @@
 import { formatDuration, formatPercent } from "../../base/index.ts";
 import { meanUs } from "../../kernel/index.ts";
 import {
+  clientGroupsOf,
   estimateCapacity,
   planFailures,
   sampledSystems,
@@ -14,29 +15,52 @@ import {
 } from "../../scenario/index.ts";
 
 const MIN_LOST_ENTRIES = 10;
-/** The fraction by which a run may understate the mean length of a queue, or a cost. */
+/** The fraction by which a run may understate the mean length of a queue. */
 const MAX_BIAS = 0.1;
+/** The fraction of the billed work that may fall after the end of a run. */
+const MAX_DEFERRED = 0.03;
 
 /** Returns why a finished run does not show the long-term latency and availability, if it does not. */
 export function whyShortForRequests(scenario: Scenario, run: Run): string | undefined {
   return describeRisingLoad(scenario, run) ?? describeColdQueue(scenario, run.cluster.spec.untilUs);
 }
 
-/** Returns why a finished run does not show the long-term cost of requests and traffic, if it does not. */
-export function whyShortForCost(scenario: Scenario, run: Run): string | undefined {
+/**
+ * Returns why a finished run does not show the long-term cost of requests and traffic, if it does not.
+ *
+ * @param inFlight - The fraction of the run's requests that are in flight at its end.
+ * @param fromUs - The start of the measurement. Work from before it makes up for the work that is deferred at the end.
+ */
+export function whyShortForCost(
+  scenario: Scenario,
+  run: Run,
+  inFlight: number,
+  fromUs = 0,
+): string | undefined {
   if (!isBilledByUse(scenario)) return undefined;
-  const [deferred] = systemsOf(scenario.document).flatMap(({ name, program, settings: { options } }) => {
-    const { flushInterval = 0, deliveryDelay } = options as {
+  const { document, untilUs } = scenario;
+  const delays = systemsOf(document).map(({ name, program, settings: { options } }) => {
+    const { flushInterval = 0, deliveryDelay = 0 } = options as {
       flushInterval?: number;
       deliveryDelay?: number;
     };
-    const delayUs =
-      program.forwarding?.defersWrites?.(options) === true ? flushInterval : (deliveryDelay ?? 0);
-    return delayUs > MAX_BIAS * scenario.untilUs
-      ? `"${name}" defers work by ${formatDuration(delayUs)}, so run.until must be at least ${formatDuration(delayUs / MAX_BIAS)}`
-      : [];
+    const us = program.forwarding?.defersWrites?.(options) === true ? flushInterval : deliveryDelay;
+    return { us, cause: `"${name}" defers work by ${formatDuration(us)}` };
   });
-  return deferred ?? describeRisingLoad(scenario, run);
+  const slow = {
+    us: inFlight * untilUs,
+    cause: `${formatPercent(inFlight, 0)} of the requests have not ended`,
+  };
+  const starts = clientGroupsOf(document).map(({ name = "workload", workload }) => {
+    const { from = 0, until = untilUs } = workload as { from?: number; until?: number };
+    return { us: until < untilUs ? 0 : from, cause: `"${name}" starts at ${formatDuration(from)}` };
+  });
+  const deferred = [...delays, ...starts, slow].find(
+    ({ us }) => us - fromUs > MAX_DEFERRED * (untilUs - fromUs),
+  );
+  return deferred === undefined
+    ? describeRisingLoad(scenario, run)
+    : `${deferred.cause}, so use longer runs, or start the metric later with \`from\``;
 }
 
 export function isBilledByUse({ document: { prices } }: Scenario): boolean {

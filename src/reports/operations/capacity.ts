@@ -69,7 +69,16 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
   const simulated = unionOf(searches.map((one) => one.saturation));
   const exceededLimit = searches.find((one) => one.exceededLimit !== undefined)?.exceededLimit;
   if (exceededLimit !== undefined) doc.markIncomplete();
-  const bottleneck = searches.find((one) => one.bottleneck !== undefined)?.bottleneck;
+  const diagnosed = searches.find((one) => one.bottleneck !== undefined)?.bottleneck;
+  // The diagnosis is made beyond the limit, where a resource that saturates later can have the longest queue.
+  const reached = plan.resources.filter(
+    ({ limit }) => (limit?.[0] ?? Infinity) <= TOLERANCE * simulated.high,
+  );
+  const isDoubtful =
+    reached.length > 0 &&
+    plan.resources.some(({ system }) => system === diagnosed) &&
+    reached.every(({ system }) => system !== diagnosed);
+  const bottleneck = isDoubtful ? undefined : diagnosed;
   // A slow resource or a long rate limit window can be overloaded for longer than a run before any request fails.
   const unreached = plan.hasClosedLoop
     ? undefined
@@ -198,12 +207,13 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
     formatList(Array.from(groups.values(), (one) => `${one.name} (${formatObjective(one)})`)),
   );
   if (missed.length === 0) {
+    const holds = groups.size > 1 ? `The SLOs of ${names} hold` : `The SLO of ${names} holds`;
     if (searches.every(({ slo, saturation }) => TOLERANCE * slo.low >= saturation.low && slo.low > 0))
-      return `The SLO of ${names} holds up to that load.`;
+      return `${holds} up to that load.`;
     const { low } = unionOf(searches.map((one) => one.slo));
     return low === 0
       ? `The runs are too short to decide whether the SLO of ${names} holds.`
-      : `The SLO of ${names} holds up to at least ${formatLoad(low, low, projection.plan)}.`;
+      : `${holds} up to at least ${formatLoad(low, low, projection.plan)}.`;
   }
   // For a seed that meets the SLO throughout, the saturation is the end of the service that the SLO describes.
   const slo = unionOf(

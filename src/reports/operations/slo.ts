@@ -221,7 +221,7 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
       normal: controls,
       tooShort,
       inconclusive: hasShown ? undefined : inconclusive,
-      isOngoing: isStillBad || own.some(({ undecided }) => undecided > 0),
+      isOngoing: runs[0]!.isRepeating || isStillBad || own.some(({ undecided }) => undecided > 0),
     };
   }).sort(
     (a, b) =>

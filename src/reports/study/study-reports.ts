@@ -88,7 +88,7 @@ export async function writeAdr(context: ReportContext): Promise<string[]> {
     "### Confirmation",
     ...(hasRequirements
       ? [
-          `\`lightcone study\` on ${escape(subject.argument.replace(/^.*[\\/]/, ""))} fails in CI if ${chosen < 0 ? "no option meets" : "the chosen option no longer meets"} every requirement.`,
+          `\`lightcone study\` on ${escape(subject.argument.replace(/^.*[\\/]/, ""))} fails in CI unless ${chosen < 0 ? "some option" : "the chosen option"} meets every requirement.`,
         ]
       : []),
     blank("Which load test or failure drill confirms the simulation?"),
@@ -205,7 +205,9 @@ function argumentsOf(
     const best = candidates.find(({ name }) => name === outcome.versusBest?.name);
     const versus = escape(
       formatVersusBest(column, outcome) +
-        (best !== undefined && outcome.versusBest?.order === "worse" ? flawOf(best) : ""),
+        (best !== undefined && outcome.versusBest?.order === "worse"
+          ? flawOf(best).replace("(", "(that option ")
+          : ""),
     );
     if (outcome.status !== undefined && outcome.status !== "met") return [];
     // A design that serves nothing also has no stale reads and no lost writes.
@@ -215,7 +217,9 @@ function argumentsOf(
         /^(?:availability|error-rate)/.test(metric ?? "") &&
         outcomes[other]!.status === "missed",
     );
-    if (isFailing && isBest && !column.metric?.includes("cost")) return [];
+    if (isFailing && isBest && !/^\S*cost(?: |$)/.test(column.metric ?? "")) return [];
+    if (outcome.observations.every(({ transient }) => transient !== undefined))
+      return `Undecided, because ${label} is ${value}, but longer runs can change that.`;
     if (isBest && !(isTied && column.isRequired))
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;
     const order = outcome.versusBest?.order;
@@ -230,7 +234,9 @@ function argumentsOf(
     ...(verdict === "valid" && columns.some(({ isRequired }) => isRequired)
       ? ["Good, because it meets every requirement."]
       : []),
-    ...["Good", "Neutral", "Bad"].flatMap((word) => described.flat().filter((text) => text.startsWith(word))),
+    ...["Good", "Neutral", "Bad", "Undecided"].flatMap((word) =>
+      described.flat().filter((text) => text.startsWith(word)),
+    ),
     ...own.map((risk) => `Bad, because of a risk: ${cite(doc, risk)}`),
   ];
 }
