@@ -120,7 +120,7 @@ function nodeConfig(): UserConfig {
     build: {
       ssr: true,
       outDir: "dist/node",
-      target: "node20",
+      target: "node26",
       copyPublicDir: false,
       rolldownOptions: {
         checks,

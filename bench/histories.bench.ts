@@ -24,7 +24,7 @@ if (task === "check") {
   const verdict = checkFile(file);
   if (verdict !== "valid") throw new Error(`${file}: ${verdict}`);
   process.send!({ seconds: (cpuMs() - startMs) / 1000, megabytes: process.resourceUsage().maxRSS / 1024 });
-  process.disconnect();
+  process.disconnect!();
 } else {
   await reportLists(isQuick ? 50_000 : 300_000);
   if (!isQuick) await reportLists(1_000_000);

@@ -24,7 +24,7 @@ if (task === "import" || task === "parse") {
   const startMs = cpuMs();
   await (task === "import" ? importFile() : parseFile());
   process.send!({ seconds: (cpuMs() - startMs) / 1000, megabytes: process.resourceUsage().maxRSS / 1024 });
-  process.disconnect();
+  process.disconnect!();
 } else {
   mkdirSync("dist/bench", { recursive: true });
   await pipeline(copies(), createGzip(), createWriteStream(FILE));

@@ -131,7 +131,7 @@ async function bundle(root, entries, plugins = []) {
     build: {
       ssr: true,
       outDir: "dist/bench",
-      target: "node20",
+      target: "node26",
       copyPublicDir: false,
       rolldownOptions: { input },
     },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Any Unicode character except a surrogate, biased toward ASCII and control characters. */
 const character = fc

@@ -40,7 +40,7 @@ export {
   mixValue,
   type Digest,
 } from "./hash.ts";
-export * from "./collections/group-by.ts";
+export * from "./collections/add-to-group.ts";
 export * from "./collections/heap.ts";
 export * from "./collections/reachable.ts";
 export * from "./collections/slab.ts";

@@ -1,5 +1,5 @@
 /** The parts that all reports share: Markdown text, links to runs, and figures with their replay commands. */
-import { groupBy, pluralize, shellQuote } from "../base/index.ts";
+import { pluralize, shellQuote } from "../base/index.ts";
 import type { SweepSet, SweepSource } from "../experiments/index.ts";
 import { ENGINE, formatSettingFlags, type Param } from "../scenario/index.ts";
 import { LINK_VERSION, pack, type RunChart } from "../session/index.ts";
@@ -131,7 +131,7 @@ export class ReportDocument {
   /** Joins the blocks, and appends the URLs of their links. Links that exceed the budget become plain text. */
   async finish(title: string, blocks: readonly string[]): Promise<Report> {
     // The first link to each run takes precedence over links to other times in it.
-    const byRun = groupBy(this.#links.values(), ({ run }) => JSON.stringify([run.set, run.seed]));
+    const byRun = Map.groupBy(this.#links.values(), ({ run }) => JSON.stringify([run.set, run.seed]));
     const firsts = Array.from(byRun.values(), ([first]) => first!);
     const urls = new Map<string, string>();
     let length = 0;

@@ -1,5 +1,5 @@
 /** Simulates a run as the web app does, so that a report shows the same results and figures as its links. */
-import { formatDisconnect, formatList, groupBy, InvalidInputError } from "../base/index.ts";
+import { formatDisconnect, formatList, InvalidInputError } from "../base/index.ts";
 import {
   EventKind,
   figureOf,
@@ -109,7 +109,7 @@ export async function observeRun(
 /** Prefixes the start of each fault with its `label`, if it has one. */
 function withLabels(faults: readonly (RunEvent & { event: number })[], { info, data }: RunSoFar): RunEvent[] {
   // Identical faults at the same time start in the order of their entries.
-  const planned = groupBy(
+  const planned = Map.groupBy(
     info.faults.filter(({ entry, disabled }) => entry !== undefined && !disabled),
     ({ atUs }) => atUs,
   );

@@ -3,7 +3,6 @@ import {
   clone,
   createDigest,
   formatDigest,
-  groupBy,
   mixString,
   mixValue,
   recordOf,
@@ -174,7 +173,7 @@ export class Cluster {
     this.nodes = this.#createNodes(streamSource);
     this.#initialNodes = this.nodes.filter(({ phase }) => phase !== "gone").length;
     const initial = this.nodes.filter(({ phase }) => phase === "ready");
-    for (const [system, nodes] of groupBy(initial, (node) => node.spec.group!))
+    for (const [system, nodes] of Map.groupBy(initial, (node) => node.spec.group!))
       this.members.set(system, { nodes: nodes.map(({ id }) => id), unready: [] });
     this.contexts = this.nodes.map(({ context }) => context);
     this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges, spec.summedFleets);

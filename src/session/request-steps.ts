@@ -1,5 +1,5 @@
 /** Describes the trace of one request for the web app. This module is loaded on demand. */
-import { groupBy, valuesOf } from "../base/index.ts";
+import { valuesOf } from "../base/index.ts";
 import { soleEndpointOf, UNNAMED, type Cluster, type Span } from "../runtime/index.ts";
 import type { RequestSteps, StepInfo, StepsQuery, TracedStep } from "./api.ts";
 import type { Timeline } from "./timeline.ts";
@@ -53,7 +53,7 @@ function replay(
 ): { readonly cluster: Cluster; readonly spans: readonly NestedSpan[] } {
   const cluster = timeline.withSpans(invokeEvent, completeUs + LATE_STEP_WINDOW_US, MAX_REPLAYED_EVENTS);
   const spans = cluster.recorder.spans!.all().filter(({ startEvent }) => startEvent >= invokeEvent);
-  const children = groupBy(spans, ({ parent }) => parent);
+  const children = Map.groupBy(spans, ({ parent }) => parent);
   const spansIn = ({ id }: Span, depth: number): NestedSpan[] =>
     (children.get(id) ?? []).flatMap((span): NestedSpan[] =>
       span.kind === "server" ? spansIn(span, depth) : [[span, depth], ...spansIn(span, depth + 1)],

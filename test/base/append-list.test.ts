@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   createAppendList,
@@ -12,13 +12,13 @@ import {
 import { scaledRuns } from "../thorough.ts";
 
 describe("append list", () => {
-  it("behaves like an array, and a fork like a copy", () => {
+  it("behaves like an array, and a fork like a copy", async () => {
     const step = fc.record({
       list: fc.nat(4),
       do: fc.constantFrom("push", "push", "push", "cut", "fork"),
       amount: fc.nat(700),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const lists = [createAppendList<number>()];
         const arrays: number[][] = [[]];

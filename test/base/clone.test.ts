@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { clone, createAppendList, hashValue, pushTo } from "../../src/base/index.ts";
 
@@ -19,8 +19,8 @@ const plain = fc.letrec((tie) => ({
 })).value;
 
 describe("clone", () => {
-  it("copies plain data by value and preserves its hash", () => {
-    fc.assert(
+  it("copies plain data by value and preserves its hash", async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const copy = clone(value);
         expect(copy).toEqual(value);

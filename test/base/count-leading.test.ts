@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { countLeading } from "../../src/base/index.ts";
 
-test("matches a linear scan with a logarithmic number of probes", () => {
-  fc.assert(
+test("matches a linear scan with a logarithmic number of probes", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(50)), fc.nat(50), (values, bound) => {
       const ascending = values.toSorted((a, b) => a - b);
       let looks = 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeUtf8 } from "../../src/base/index.ts";
 import { anyText } from "../any-text.ts";
@@ -7,8 +7,8 @@ import { scaledRuns } from "../thorough.ts";
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe("decodeUtf8", () => {
-  it("round-trips any well-formed text", () => {
-    fc.assert(
+  it("round-trips any well-formed text", async () => {
+    await fc.assert(
       fc.property(anyText({ maxLength: 50 }), (text) => {
         expect(decodeUtf8(encode(text))).toEqual({ ok: true, value: text.replace(/^\ufeff/, "") });
       }),
@@ -19,10 +19,10 @@ describe("decodeUtf8", () => {
     expect(decodeUtf8(encode("\ufeff\ufffdé\ufffd"))).toEqual({ ok: true, value: "\ufffdé\ufffd" });
   });
 
-  it("accepts exactly the bytes that the platform's strict decoder accepts", () => {
+  it("accepts exactly the bytes that the platform's strict decoder accepts", async () => {
     const strict = new TextDecoder("utf-8", { fatal: true });
     const byte = fc.oneof(fc.nat(255), fc.constantFrom(0x80, 0xbf, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0x41));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(byte, { maxLength: 8 }), (values) => {
         const bytes = Uint8Array.from(values);
         const decoded = decodeUtf8(bytes);

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { clone, DenseMap, hashValue } from "../../src/base/index.ts";
 
-it("behaves like a Map, including iteration order, and so does its clone", () => {
+it("behaves like a Map, including iteration order, and so does its clone", async () => {
   const key = fc.oneof(fc.nat(40), fc.integer({ min: 65_530, max: 65_545 }), fc.constant(2 ** 40));
   const step = fc.record({ do: fc.constantFrom("set", "set", "delete", "clear", "clone"), key });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 150 }), (steps) => {
       let map = new DenseMap<{ at: number }>();
       const model = new Map<number, { at: number }>();

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { createFifo, dequeue, enqueue, fifoLength } from "../../src/base/index.ts";
 
-it("a FIFO queue matches an array model", () => {
+it("a FIFO queue matches an array model", async () => {
   const steps = fc.array(fc.oneof(fc.nat(), fc.constant("take" as const)), { maxLength: 1000, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const fifo = createFifo<number>();
       const naive: number[] = [];

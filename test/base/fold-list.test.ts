@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   createAppendList,
@@ -12,9 +12,9 @@ import {
 import { scaledRuns } from "../thorough.ts";
 
 describe("a folded list", () => {
-  it("keeps its hash after any sequence of folds, forks and appends", () => {
+  it("keeps its hash after any sequence of folds, forks and appends", async () => {
     const step = fc.record({ add: fc.nat(900), fold: fc.boolean(), fork: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
         let list = createAppendList<number>();
         const whole = createAppendList<number>();

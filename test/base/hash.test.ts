@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   createAppendList,
@@ -39,8 +39,8 @@ describe("a digest of quadruples", () => {
     expect(seen.size).toBe(near.length ** 4);
   });
 
-  it("depends on every word and on the order", () => {
-    fc.assert(
+  it("depends on every word and on the order", async () => {
+    await fc.assert(
       fc.property(
         fc.array(four, { minLength: 1, maxLength: 8 }),
         fc.nat(),
@@ -63,13 +63,13 @@ describe("a digest of quadruples", () => {
 });
 
 describe("the hash of an append list", () => {
-  it("depends only on its values, regardless of earlier forks, truncations, appends and hashes", () => {
+  it("depends only on its values, regardless of earlier forks, truncations, appends and hashes", async () => {
     const step = fc.record({
       list: fc.nat(3),
       do: fc.constantFrom("push", "push", "cut", "fork", "hash", "hash"),
       amount: fc.nat(600),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const lists = [createAppendList<number>()];
         let next = 0;
@@ -129,7 +129,7 @@ describe("the hash of an object", () => {
     }
   }
 
-  it("depends on its sorted keys and their values, whether or not its shape is cached", () => {
+  it("depends on its sorted keys and their values, whether or not its shape is cached", async () => {
     const scalar = fc.oneof(
       fc.integer(),
       fc.double(),
@@ -142,7 +142,7 @@ describe("the hash of an object", () => {
       any: fc.oneof({ maxDepth: 3 }, scalar, fc.array(scalar), tie("record")),
       record: fc.dictionary(key, tie("any"), { noNullPrototype: true }),
     })).record;
-    fc.assert(
+    await fc.assert(
       fc.property(value, (record) => {
         const plain = createDigest();
         mixPlainly(plain, record);

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { popFromHeap, pushOnHeap } from "../../src/base/index.ts";
 
-test("a heap pops items in order after any sequence of operations", () => {
+test("a heap pops items in order after any sequence of operations", async () => {
   const isBefore = (one: number, other: number): boolean => one < other;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.integer(), { nil: undefined })), (steps) => {
       const heap: number[] = [];
       let model: number[] = [];

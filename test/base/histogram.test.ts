@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   addHistogram,
@@ -28,8 +28,8 @@ function histogramOf(recorded: readonly number[]): Histogram {
 }
 
 describe("histogram", () => {
-  it("estimates every quantile with a relative error of at most 1/128", () => {
-    fc.assert(
+  it("estimates every quantile with a relative error of at most 1/128", async () => {
+    await fc.assert(
       fc.property(values, fc.double({ min: 0, max: 1, noNaN: true }), (recorded, fraction) => {
         const sorted = recorded.toSorted((a, b) => a - b);
         const exact = sorted[Math.max(1, Math.ceil(fraction * sorted.length)) - 1]!;
@@ -41,8 +41,8 @@ describe("histogram", () => {
     );
   });
 
-  it("is exact for values below 128, and for the minimum and maximum", () => {
-    fc.assert(
+  it("is exact for values below 128, and for the minimum and maximum", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(127), { minLength: 1 }), values, (small, recorded) => {
         const sorted = small.toSorted((a, b) => a - b);
         expect(quantileValue(histogramOf(small), 0.5)).toBe(sorted[Math.ceil(small.length / 2) - 1]);
@@ -52,8 +52,8 @@ describe("histogram", () => {
     );
   });
 
-  it("merges two histograms into the histogram of all their values", () => {
-    fc.assert(
+  it("merges two histograms into the histogram of all their values", async () => {
+    await fc.assert(
       fc.property(values, values, (one, other) => {
         const sum = histogramOf(one);
         addHistogram(sum, histogramOf(other));

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   createAppendList,
@@ -28,8 +28,8 @@ const value = fc.oneof(
 );
 const record = fc.dictionary(fc.constantFrom("a", "b", "c"), value, { noNullPrototype: true });
 
-it("unpacks exactly the records that were packed", () => {
-  fc.assert(
+it("unpacks exactly the records that were packed", async () => {
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       expect(isDeepStrictEqual(unpackRecords(packRecords(records)), records)).toBe(true);
     }),

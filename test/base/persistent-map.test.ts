@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { clone, hashValue, PersistentMap } from "../../src/base/index.ts";
 import { scaledRuns } from "../thorough.ts";
@@ -6,14 +6,14 @@ import { scaledRuns } from "../thorough.ts";
 const below = (count: number): number[] => Array.from({ length: count }, (_, key) => key);
 
 describe("persistent map", () => {
-  it("behaves like a Map, including iteration order, and a fork like a copy", () => {
+  it("behaves like a Map, including iteration order, and a fork like a copy", async () => {
     const step = fc.record({
       map: fc.nat(4),
       do: fc.constantFrom("set", "set", "set", "delete", "delete many", "fork"),
       key: fc.nat(600),
       amount: fc.nat(300),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const maps = [new PersistentMap<number, number>()];
         const models = [new Map<number, number>()];

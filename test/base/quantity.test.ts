@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   formatDuration,
@@ -49,8 +49,8 @@ describe("durations", () => {
     expect(result.ok ? "" : result.error.problem).toBe(`"${"1".repeat(57)}…" is not a duration`);
   });
 
-  it("round-trips through formatting and parsing", () => {
-    fc.assert(
+  it("round-trips through formatting and parsing", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 1e12 }), (us) => {
         expect(parseDuration(formatDuration(us))).toEqual({ ok: true, value: us });
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseKeyTrace } from "../../src/cli/input/key-trace/read-trace.ts";
 import type { Separator } from "../../src/cli/input/key-trace/table-rows.ts";
@@ -6,13 +6,13 @@ import { scaledRuns } from "../thorough.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-it("numbers arbitrary keys in order of first appearance", () => {
+it("numbers arbitrary keys in order of first appearance", async () => {
   const key = fc.oneof(
     fc.integer({ min: 0, max: 3_000 }).map(String),
     fc.string({ minLength: 1 }).filter((text) => /^[^\s\p{Cc}]+$/u.test(text) && text !== "*"),
     fc.constantFrom("ä", "日本", "🙂"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key, { minLength: 1, maxLength: 5_000, size: "max" }), (keys) => {
       const distinct = [...new Set(keys)];
       const numbers = new Map(distinct.map((text, number) => [text, number]));
@@ -54,13 +54,13 @@ it("allows separators, quotes and newlines in a quoted field", () => {
   expect(read('1\t"a" b\n2\t"a"\n', 2)).toEqual(["01", 0]);
 });
 
-it("round-trips quoted fields", () => {
+it("round-trips quoted fields", async () => {
   const field = fc.string({
     unit: fc.constantFrom("a", "b", ",", '"', "\n", " "),
     minLength: 1,
     maxLength: 4,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(field, field), { minLength: 1 }),
       fc.constantFrom(1, 2),

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runJobs, type SweepRow, type SweepSet } from "../../src/experiments/index.ts";
 import { advanceToVerdict, createRun, parseScenario } from "../../src/scenario/index.ts";
@@ -173,7 +173,7 @@ describe("a search for recovery", () => {
     expect(advanceToVerdict(createRun(scenario.value, { seed: "394", record: "least" }))).toBeUndefined();
   });
 
-  it("agrees with complete runs of generated systems", () => {
+  it("agrees with complete runs of generated systems", async () => {
     const systems = fc
       .record({
         replicas: fc.integer({ min: 1, max: 2 }),
@@ -194,7 +194,7 @@ describe("a search for recovery", () => {
         faults: `{ at: 3s, ${one.fault}, for: ${one.faultMs}ms }`,
         seed: String(one.seed),
       }));
-    fc.assert(
+    await fc.assert(
       fc.property(systems, (system) => void expectSameVerdict(system)),
       { numRuns: scaledRuns(80), endOnFailure: true },
     );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   readHistory,
@@ -65,8 +65,8 @@ const history = fc.array(operation, { minLength: 1, maxLength: 6 }).map((operati
 it.each([
   ["JSON lines", writeJsonLines, "h.jsonl"],
   ["EDN", writeEdn, "h.edn"],
-])("round-trips through %s", (_, write, file) => {
-  fc.assert(
+])("round-trips through %s", async (_, write, file) => {
+  await fc.assert(
     fc.property(history, (entries) => {
       const result = readHistory(new TextEncoder().encode(write(entries)), file, { independent: false });
       expect(result.ok && result.value.map(withoutPlace)).toEqual(entries.map(plain));

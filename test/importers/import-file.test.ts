@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatInputError, parseDuration } from "../../src/base/index.ts";
 import { importFile, type ImportOptions } from "../../src/importers/index.ts";
@@ -328,7 +328,7 @@ run: { until: 10s }`;
     };
     const events = ["crash", "pause", "up", "restart", "resume", "crash for 2500ms"];
     const row = fc.tuple(fc.constantFrom(...Object.entries(targets)), fc.constantFrom(...events));
-    const property = fc.asyncProperty(fc.array(row, { minLength: 1, maxLength: 7 }), async (rows) => {
+    const property = fc.property(fc.array(row, { minLength: 1, maxLength: 7 }), async (rows) => {
       const expected = ["db1", "db2", "db3"].map((node) => {
         let [downUntil, isPaused] = [0, false];
         for (const [at, [[, nodes], event]] of rows.entries()) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventQueue } from "../../src/kernel/event-queue.ts";
 import { scaledRuns } from "../thorough.ts";
@@ -107,11 +107,11 @@ function replay(steps: readonly Step[]): void {
 }
 
 describe("event queue", () => {
-  it("matches a sorted list for any sequence of schedule, cancel and restore operations", () => {
-    fc.assert(fc.property(fc.array(anyStep, { maxLength: 300 }), replay), { numRuns: scaledRuns(400) });
+  it("matches a sorted list for any sequence of schedule, cancel and restore operations", async () => {
+    await fc.assert(fc.property(fc.array(anyStep, { maxLength: 300 }), replay), { numRuns: scaledRuns(400) });
   });
 
-  it("preserves order with hundreds of pending events and many ties", () => {
+  it("preserves order with hundreds of pending events and many ties", async () => {
     const denseSteps = fc.array(
       fc.oneof(
         { weight: 6, arbitrary: fc.record({ do: fc.constant("schedule" as const), delayUs: fc.nat(400) }) },
@@ -131,12 +131,12 @@ describe("event queue", () => {
       ),
       { minLength: 1500, maxLength: 2000 },
     );
-    fc.assert(fc.property(denseSteps, replay), { numRuns: scaledRuns(10) });
+    await fc.assert(fc.property(denseSteps, replay), { numRuns: scaledRuns(10) });
   });
 
-  it("finds a node's first event that is due now, as a scan of all events does", () => {
+  it("finds a node's first event that is due now, as a scan of all events does", async () => {
     const events = fc.array(fc.tuple(fc.nat(40), fc.nat(2)), { minLength: 150, maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(events, (all) => {
         const queue = new EventQueue();
         for (const [index, [delayUs, node]] of all.entries()) {

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import mermaid from "mermaid";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -312,7 +312,7 @@ it("shows hostile names literally, in Mermaid and in the pictures", async () => 
     .tuple(fc.array(word, { minLength: 1, maxLength: 3 }), fc.constantFrom("", " "))
     .map(([words, gap]) => words.join(gap));
   await fc.assert(
-    fc.asyncProperty(name, async (text) => {
+    fc.property(name, async (text) => {
       const container = { name: text, kind: "store", program: "raft", count: 1, spares: 0 } as const;
       const steps = [{ kind: "call", from: 0, to: 1, text, afterUs: 0 }] as const;
       const request = {

@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Call, Edge } from "../../src/rpc/index.ts";
 import { nextNode } from "../../src/rpc/target.ts";
 
-it("chooses the same next node as a scan of the replicas that are not excluded", () => {
+it("chooses the same next node as a scan of the replicas that are not excluded", async () => {
   const replicas = [3, 4, 5, 7, 8];
   const random = fc.nat(99).map((percent) => percent / 100);
   const target = fc.constantFrom("random", "sticky");
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(9),
       fc.array(fc.nat(9), { minLength: 1 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster, type Fault, type NetworkSpec } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
@@ -69,8 +69,8 @@ const network = fc
   });
 
 describe("checkpoint and restore", () => {
-  it("gives the same fingerprint when resumed from any checkpoint, under any faults", () => {
-    fc.assert(
+  it("gives the same fingerprint when resumed from any checkpoint, under any faults", async () => {
+    await fc.assert(
       fc.property(
         plan,
         network,
@@ -95,8 +95,8 @@ describe("checkpoint and restore", () => {
     );
   });
 
-  it("gives the same run whether a fault is added after a checkpoint or planned from the start", () => {
-    fc.assert(
+  it("gives the same run whether a fault is added after a checkpoint or planned from the start", async () => {
+    await fc.assert(
       fc.property(
         plan,
         fault,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   Cluster,
@@ -272,8 +272,8 @@ describe("a connection under random faults", () => {
   );
   const plan = fc.array(fc.tuple(fc.integer({ min: 0, max: 400 }), fault), { maxLength: 6 });
 
-  it("delivers messages in order and loses none without reporting a disconnect", () => {
-    fc.assert(
+  it("delivers messages in order and loses none without reporting a disconnect", async () => {
+    await fc.assert(
       fc.property(plan, (faults) => {
         const cluster = run(faults, 500, { latency: distribution("exponential(4ms)") });
         const heard = arrivedAt(cluster, 1);

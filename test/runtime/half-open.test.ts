@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
@@ -195,7 +195,7 @@ describe("the receive buffer", () => {
   });
 });
 
-it("keeps a store behind a pooler linearizable, and available after the faults, with any connection settings", () => {
+it("keeps a store behind a pooler linearizable, and available after the faults, with any connection settings", async () => {
   const settings = fc.subarray([
     "receiveBuffer: 300B",
     "keepalive: { interval: 200ms, timeout: 100ms }",
@@ -215,7 +215,7 @@ it("keeps a store behind a pooler linearizable, and available after the faults, 
       .map((fault) => fault.join(": ")),
   );
   const fault = fc.tuple(fc.integer({ min: 1, max: 2_000 }), fc.integer({ min: 1, max: 1_500 }), action);
-  fc.assert(
+  await fc.assert(
     fc.property(settings, fc.array(fault, { maxLength: 5 }), (chosen, faults) => {
       const run = createRun(
         open(`lightcone: 2

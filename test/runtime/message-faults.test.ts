@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster, describeFault, EventKind, type Fault, type LinkSpec } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
@@ -206,7 +206,7 @@ describe("faults on in-flight messages", () => {
     overrides: [],
   };
 
-  it("give the same run from any earlier checkpoint as from the start", () => {
+  it("give the same run from any earlier checkpoint as from the start", async () => {
     let hits = 0;
     const property = fc.property(
       strikes,
@@ -243,7 +243,7 @@ describe("faults on in-flight messages", () => {
         }
       },
     );
-    fc.assert(property, { numRuns: scaledRuns(15), seed: 4 });
+    await fc.assert(property, { numRuns: scaledRuns(15), seed: 4 });
     expect(hits).toBeGreaterThan(scaledRuns(30));
   });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import type { Trace } from "../../src/kernel/index.ts";
@@ -115,14 +115,14 @@ function past({ trace }: { readonly trace: Trace }, untilUs: number): string[] {
 }
 
 describe("two runs", () => {
-  it("have identical events before their divergence time, for any edit of the fault plan", () => {
+  it("have identical events before their divergence time, for any edit of the fault plan", async () => {
     const nemesis = fc.constantFrom(undefined, {
       every: "exponential(300ms)",
       from: "500ms",
       until: "1500ms",
     });
     let apart = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(faults, edit, nemesis, fc.nat(1_000), (plan, change, drawn, number) => {
         const seed = String(number);
         const scenarioOf = (entries: readonly Fault[]): Scenario =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { Cluster, EventKind, isDrop } from "../../src/runtime/index.ts";
@@ -180,7 +180,7 @@ function countStaleNaively(operations: readonly Operation[]): number {
 }
 
 describe("stale reads", () => {
-  it("agree with their definition on random histories", () => {
+  it("agree with their definition on random histories", async () => {
     const call = fc.record({
       start: fc.nat(100),
       length: fc.integer({ min: 1, max: 30 }),
@@ -189,7 +189,7 @@ describe("stale reads", () => {
       type: fc.constantFrom<Operation["type"]>("ok", "ok", "ok", "info", "fail"),
       sees: fc.nat(12),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(call, { maxLength: 14 }), (calls) => {
         const boundaries = calls.flatMap(({ start, length }, index) => [
           { at: start, index, end: false },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
@@ -64,8 +64,8 @@ const scenario = fc.record({
 });
 
 describe("random scenarios", () => {
-  it("give the same fingerprint when run twice or resumed from any checkpoint", () => {
-    fc.assert(
+  it("give the same fingerprint when run twice or resumed from any checkpoint", async () => {
+    await fc.assert(
       fc.property(scenario, fc.double({ min: 0, max: 1, noNaN: true }), (document, share) => {
         const read = open(JSON.stringify(document));
         const { same, difference, fingerprint, events } = checkDeterminism(read);
@@ -81,8 +81,8 @@ describe("random scenarios", () => {
     );
   });
 
-  it("preserve Raft's invariants and linearizability", () => {
-    fc.assert(
+  it("preserve Raft's invariants and linearizability", async () => {
+    await fc.assert(
       fc.property(scenario, (document) => {
         const result = resultOf(open(JSON.stringify(document)));
         expect(result.checks.filter(({ verdict }) => verdict !== "valid")).toEqual([]);
@@ -91,14 +91,14 @@ describe("random scenarios", () => {
     );
   });
 
-  it("never make the parser or a run throw, even if they are corrupted", () => {
+  it("never make the parser or a run throw, even if they are corrupted", async () => {
     const spoil = fc.record({
       document: scenario,
       at: fc.nat(2_000),
       by: fc.string({ maxLength: 4 }),
       cut: fc.nat(6),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(spoil, ({ document, at: place, by, cut }) => {
         const text = JSON.stringify(document, null, 1);
         const spoilt = text.slice(0, place) + by + text.slice(place + cut);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
@@ -31,7 +31,7 @@ run: { until: 150s }`),
 }
 
 describe.each(BROKERS)("messages lost by { %s }", (broker) => {
-  it("bounds the messages that the consumer did not process", () => {
+  it("bounds the messages that the consumer did not process", async () => {
     const fault = fc
       .tuple(
         fc.integer({ min: 500, max: 4000 }),
@@ -47,7 +47,7 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
         fc.constantFrom(100, 1500, 3000),
       )
       .map(([atMs, kind, forMs]) => `{ at: ${atMs}ms, ${kind}, for: ${forMs}ms }`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fault, { maxLength: 3 }), (faults) => {
         const crash = "{ at: 3s, crash: w1, for: 100ms }";
         const { low, high, actual } = lossesOf(broker, "concurrency: 4, serviceTime: 120ms", [

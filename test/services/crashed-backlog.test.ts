@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { measureNode } from "../../src/runtime/index.ts";
 import { runOf } from "./harness.ts";
@@ -76,7 +76,7 @@ describe("a crashed broker", () => {
     ]);
   });
 
-  it("has no better metrics than a broker that restarts just before the end", () => {
+  it("has no better metrics than a broker that restarts just before the end", async () => {
     const brokers = fc.constantFrom(
       [QUEUE, "queue-length max of b1", "queue-age max"],
       [`${QUEUE}, deliveryDelay: 2s`, "queue-length max of b1", "queue-age max"],
@@ -86,7 +86,7 @@ describe("a crashed broker", () => {
       [`${STREAM}, retention: { duration: 5s }`, "consumer-lag max", "messages-lost"],
     );
     const times = [fc.integer({ min: 1000, max: 8000 }), fc.integer({ min: 10, max: 400 })] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(brokers, ...times, ([broker, ...names], atMs, workMs) => {
         const clients = `p: { calls: b, rate: 20/s, keys: 50, mix: { write: 1 }, until: ${atMs}ms }`;
         const [permanent, temporary] = ["", `, for: ${9999 - atMs}ms`].map((end) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Change } from "../../src/session/index.ts";
 import {
@@ -238,7 +238,7 @@ describe("a saved branch tree", () => {
     );
     const steps = fc.array(fc.tuple(fc.nat(5), change), { minLength: 1, maxLength: 7 });
     await fc.assert(
-      fc.asyncProperty(steps, async (plan) => {
+      fc.property(steps, async (plan) => {
         const { session } = await openSmallSession();
         for (const [from, step] of plan) {
           const { branches } = await session.info(0);

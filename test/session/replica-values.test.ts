@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { replicaFlaw } from "../../src/session/index.ts";
 import { stores, type Component } from "../properties/components.ts";
@@ -76,7 +76,7 @@ test.each(setups)(
   async (setup) => {
     // The updates are close enough together to be concurrent.
     const times = fc.array(fc.integer({ min: 1_000, max: 1_020 }), { minLength: 2, maxLength: 6 });
-    const property = fc.asyncProperty(times, fc.nat(), async (timesMs, seed) => {
+    const property = fc.property(times, fc.nat(), async (timesMs, seed) => {
       const run = await runToEnd(scenarioOf(setup, timesMs, seed));
       const { columns } = run.data;
       for (let event = columns.lastAt(1e6); event <= columns.lastAt(2e6); event++)

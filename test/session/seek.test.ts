@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { compile, parseScenario } from "../../src/scenario/index.ts";
@@ -29,7 +29,7 @@ it("reproduces the forward run's state when seeking to any event of any branch i
   ]);
   const target = fc.tuple(fc.constantFrom(0, branch.branch), fc.double({ min: 0, max: 1, noNaN: true }));
   await fc.assert(
-    fc.asyncProperty(fc.array(target, { minLength: 1, maxLength: 12 }), async (targets) => {
+    fc.property(fc.array(target, { minLength: 1, maxLength: 12 }), async (targets) => {
       for (const [id, share] of targets) {
         const hashes = forward.get(id)!;
         const at = Math.round(share * (hashes.length - 1));

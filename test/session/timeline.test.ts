@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
@@ -27,9 +27,9 @@ describe("timeline", () => {
   const timeline = Timeline.start(spec, "1");
   while (!timeline.advance(1_000));
 
-  it("reproduces the forward run's state when seeking to any event in any order", () => {
+  it("reproduces the forward run's state when seeking to any event in any order", async () => {
     expect(timeline.events).toBeGreaterThan(12_000);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: timeline.events }), { minLength: 1, maxLength: 8 }),
         (keyEvents) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import type { RecordedEntry } from "../../src/runtime/index.ts";
@@ -110,8 +110,8 @@ const trouble = fc.record({
 });
 
 describe("client histories", () => {
-  it("are well-formed under any faults, and write no value twice", () => {
-    fc.assert(
+  it("are well-formed under any faults, and write no value twice", async () => {
+    await fc.assert(
       fc.property(trouble, fc.nat(1000), (document, seed) => {
         const history = historyOf({ cluster: { program: "raft", nodes: 3 }, ...document }, String(seed));
         checkForm(history);

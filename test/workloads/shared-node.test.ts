@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { groupBy, valuesOf } from "../../src/base/index.ts";
+import { valuesOf } from "../../src/base/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { compile, createRun, untriggeredSettings } from "../../src/scenario/index.ts";
@@ -120,7 +120,7 @@ it.each(["poisson", "constant"])("spreads %s arrivals over the users", (arrivals
     "s: { serviceTime: 0 }",
     `p: { calls: s, count: ${USERS}, rate: 4000/s, arrivals: ${arrivals}, maxOperations: 2, mix: { read: 1 } }`,
   );
-  const byProcess = groupBy(
+  const byProcess = Map.groupBy(
     valuesOf(cluster.history).filter(({ type }) => type === "ok"),
     ({ process }) => process % USERS,
   );

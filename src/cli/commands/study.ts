@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { groupBy, shellQuote } from "../../base/index.ts";
+import { shellQuote } from "../../base/index.ts";
 import { checksOf, resultRecordOf, Study, studyJobs, type StudyResult } from "../../experiments/index.ts";
 import {
   describeMethod,
@@ -100,7 +100,7 @@ function describe(result: StudyResult, findings: StudyFindings, prefix: string):
   const { plan, candidates } = result;
   const points = (all: readonly PointFinding[]): string[] =>
     all.flatMap(({ title, effects }) => [title, ...effects.map(({ text }) => `  ${text}`)]);
-  const risks = Array.from(groupBy(findings.risks, ({ candidate }) => candidate)).flatMap(
+  const risks = Array.from(Map.groupBy(findings.risks, ({ candidate }) => candidate)).flatMap(
     ([candidate, own]) => [candidates[candidate]!.name, ...own.map(({ text }) => `  ${text}`)],
   );
   return [

@@ -65,6 +65,7 @@ async function load(file: string): Promise<string[]> {
   const url = pathToFileURL(resolve(file)).href;
   const done = new AbortController();
   // Node emits `beforeExit` if nothing is left to wait for, in which case the import can never finish.
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- `process` is an EventEmitter.
   const stalled = once(process, "beforeExit", done).then(() => {
     throw new Error("a top-level await never finished");
   });

@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/index.ts";
 import { formatThousands } from "./print.ts";
 
 const MAX_EXAMPLES = 3;
@@ -14,7 +13,7 @@ export function abridge<T>(
   format: (item: T) => string,
   reasonOf: (item: T) => string = format,
 ): string[] {
-  const groups = [...groupBy(items, (item) => withoutNumbers(reasonOf(item))).values()];
+  const groups = [...Map.groupBy(items, (item) => withoutNumbers(reasonOf(item))).values()];
   const lines = groups.slice(0, MAX_GROUPS).flatMap((group) => {
     if (group.length <= MAX_EXAMPLES + 1) return group.map((item) => format(item));
     const count = `${formatThousands(group.length - MAX_EXAMPLES)} more for the same reason (${formatThousands(group.length)} in total)`;

@@ -34,7 +34,10 @@ export function withTaskThread<T>(work: (runTask: RunTask, ending: Cancellation)
       updates.on("message", deliver);
       try {
         const job: TaskJob = { name, input, pipes: pipedInputs, port };
-        const result = pool.run(job, { transferList: [port] }) as Promise<never>;
+        // Tinypool infers the type of `transferList` from the wrong overload of `postMessage`.
+        const result = pool.run(job, {
+          transferList: [port] as never,
+        }) as Promise<never>;
         return await Promise.race([
           result,
           exited,

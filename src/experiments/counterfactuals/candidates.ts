@@ -5,7 +5,6 @@ import {
   formatFaultLabel,
   formatInstant,
   formatList,
-  groupBy,
   isRecord,
   isSimilarRate,
   medianRate,
@@ -152,7 +151,7 @@ export function triggersOf(scenario: Scenario, seed: string): Candidate[] {
 export function removalOf(candidates: readonly Candidate[]): SweepSet {
   const entries = new Set(candidates.flatMap((one) => one.entries ?? []).sort((a, b) => a - b));
   // Consecutive indexes have the same distance from their rank.
-  const runs = groupBy(Array.from(entries).entries(), ([rank, index]) => index - rank);
+  const runs = Map.groupBy(Array.from(entries).entries(), ([rank, index]) => index - rank);
   const ranges = Array.from(
     runs.values(),
     (run) => `${run[0]![1]}${run.length > 1 ? `..${run.at(-1)![1]}` : ""}`,
@@ -185,7 +184,7 @@ function scheduledFaults(scenario: Scenario, seed: string): Candidate[] {
   const planned = all
     .map((one, index) => ({ ...one, timesUs: [one.atUs, endsUs[index]!].filter(Number.isFinite) }))
     .filter(({ fault }) => !NON_FAULTS.includes(fault.do));
-  const entries = Array.from(groupBy(planned, ({ entry }) => entry).values());
+  const entries = Array.from(Map.groupBy(planned, ({ entry }) => entry).values());
   return inGroups(
     entries.map(([first, ...repetitions]): Candidate => ({
       kind: "fault",
@@ -226,7 +225,7 @@ function endsOf(sorted: readonly { atUs: number; fault: ReturnType<typeof toFaul
 /** Combines consecutive faults so that at most `MAX_FAULTS` candidates remain. */
 function inGroups(faults: readonly Candidate[]): Candidate[] {
   const size = Math.ceil(faults.length / MAX_FAULTS);
-  return Array.from(groupBy(faults.keys(), (index) => Math.floor(index / size)).values(), (indexes) => {
+  return Array.from(Map.groupBy(faults.keys(), (index) => Math.floor(index / size)).values(), (indexes) => {
     const members = indexes.map((index) => faults[index]!);
     if (members.length === 1) return members[0]!;
     return {

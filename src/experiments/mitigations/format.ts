@@ -5,7 +5,6 @@ import {
   formatNumber,
   formatPercent,
   formatTime,
-  groupBy,
   pluralize,
   toPercent,
 } from "../../base/index.ts";
@@ -113,7 +112,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
   if (baseline === undefined) return [];
   const stopped = [baseline, ...mitigations].reduce((count, { runs }) => count + seeds - runs, 0);
   const reasons = Array.from(
-    groupBy(skipped, ({ reason }) => reason),
+    Map.groupBy(skipped, ({ reason }) => reason),
     ([reason, group]) => `${group.map(({ name }) => name).join(", ")} (${reason})`,
   );
   const idle = mitigations.filter((one) => measurementsOf(one) === measurementsOf(baseline));
@@ -164,7 +163,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
           `More acknowledged messages lost or dead-lettered than in the baseline: ${lossy.map(({ name }) => name).join(", ")}.`,
         ]),
     ...Array.from(
-      groupBy(postponed, ({ isUntested }) => isUntested === true),
+      Map.groupBy(postponed, ({ isUntested }) => isUntested === true),
       ([isUntested, group]) =>
         `* ${isUntested ? "Gain not counted until longer runs show that it lasts" : "Gain not counted, because it fades in longer runs"}: ${group.map(withFadedRuns).join(", ")}.`,
     ),

@@ -3,7 +3,6 @@ import {
   formatDuration,
   formatTime,
   formatVariantName,
-  groupBy,
   ok,
   type InputError,
   type Result,
@@ -182,11 +181,11 @@ function describeDoublings(changes: readonly string[]): string {
       return systems.split(", ").map((system) => ({ setting, system }));
     });
   const totals = Array.from(
-    groupBy(doublings, ({ setting, system }) => `${setting} ${system}`).values(),
+    Map.groupBy(doublings, ({ setting, system }) => `${setting} ${system}`).values(),
     (same) => ({ change: `${1 << same.length}× ${same[0]!.setting}`, system: same[0]!.system }),
   );
   return Array.from(
-    groupBy(totals, ({ change }) => change),
+    Map.groupBy(totals, ({ change }) => change),
     ([change, group]) => [change, group.map(({ system }) => system).join(", ")].filter(Boolean).join(" at "),
   ).join("; ");
 }

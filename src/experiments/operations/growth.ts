@@ -2,7 +2,7 @@
  * Finds the loads at which a scenario without faults saturates and misses its SLO. A load is a factor by which all
  * client groups grow. The factor 1 is each group's highest configured load, held constant.
  */
-import { formatDuration, groupBy, ok, pow, sum } from "../../base/index.ts";
+import { formatDuration, ok, pow, sum } from "../../base/index.ts";
 import {
   clientGroupsOf,
   createRun,
@@ -236,7 +236,7 @@ function planGrowth(
   const { run, estimate } = atFull!;
   const measured = run.result({ omitsRecovery: true }).metrics;
   const resources = limitsOf(estimate, estimateCapacity(initial.value), atLight!.estimate, lightFactor);
-  const bySystem = groupBy(resources, ({ system }) => system);
+  const bySystem = Map.groupBy(resources, ({ system }) => system);
   const stuck = scaled.filter(({ name, reading }) => {
     const first = bySystem.get(name)?.[0];
     if (reading === undefined || first?.limit === undefined) return false;

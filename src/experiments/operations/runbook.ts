@@ -1,5 +1,5 @@
 /** Runs each failure of a scenario on its own, and derives the ways to respond to it. */
-import { capitalize, formatDuration, groupBy, ok } from "../../base/index.ts";
+import { capitalize, formatDuration, ok } from "../../base/index.ts";
 import { UNNAMED } from "../../runtime/index.ts";
 import {
   BURN_ALERTS,
@@ -306,7 +306,7 @@ function stepOf(scenario: Scenario, entry: number): Step {
 function addedSteps(scenario: Scenario, variant: Scenario): Action["steps"] {
   const known = new Set(enabledFaults(scenario).map(({ atUs }) => atUs));
   const added = enabledFaults(variant).filter(({ entry, atUs }) => entry !== undefined && !known.has(atUs));
-  const firsts = Array.from(groupBy(added, ({ entry }) => entry).values(), ([first]) => first!);
+  const firsts = Array.from(Map.groupBy(added, ({ entry }) => entry).values(), ([first]) => first!);
   const startUs = Math.min(...firsts.map(({ atUs }) => atUs));
   return firsts.map(({ entry, atUs }) => [atUs - startUs, stepOf(variant, entry!)]);
 }
@@ -417,7 +417,7 @@ function ownersOf({ document }: Scenario) {
 /** Expresses a change of settings as `reconfigure` faults. Returns undefined if it changes anything else. */
 function asReconfiguration({ name, change, set }: Mitigation, variant: Scenario): Action | undefined {
   const owners = ownersOf(variant).map((owner) => ({ ...owner, prefix: `${formatPath(owner.path)}.` }));
-  const byOwner = groupBy(set, ([path]) => owners.find(({ prefix }) => path.startsWith(prefix)));
+  const byOwner = Map.groupBy(set, ([path]) => owners.find(({ prefix }) => path.startsWith(prefix)));
   if (byOwner.has(undefined)) return undefined;
   const steps = Array.from(byOwner, ([owner, own]) => {
     const keys = own.map(([path]) => path.slice(owner!.prefix.length).split(/[.[]/)[0]!);

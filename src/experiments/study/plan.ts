@@ -5,7 +5,6 @@ import {
   firstErrors,
   formatFaultLabel,
   formatInputError,
-  groupBy,
   isDeepEqual,
   ok,
   unknownName,
@@ -184,7 +183,7 @@ class Planner {
       scenarios: planned[0]!.map((one) => one!.scenario),
       cells: planned.map((row) => row.map((one) => one!.cell)),
       warnings: Array.from(
-        groupBy(this.#warnings, ({ text }) => text),
+        Map.groupBy(this.#warnings, ({ text }) => text),
         ([text, [first, ...others]]) =>
           others.length + 1 === cellCount
             ? text

@@ -3,7 +3,6 @@ import {
   err,
   formatDuration,
   formatTime,
-  groupBy,
   groupDigits,
   InvalidInputError,
   isRecord,
@@ -113,7 +112,7 @@ export async function importFile(
 function withoutRepeats(errors: readonly InputError[]): InputError[] {
   const keyOf = ({ problem, line, found }: InputError): string =>
     UNKNOWN_TARGET.test(problem) ? String(found) : `${line} ${problem}`;
-  return Array.from(groupBy(errors, keyOf).values(), ([first]) => first!);
+  return Array.from(Map.groupBy(errors, keyOf).values(), ([first]) => first!);
 }
 
 const whole = (file: string): Location => ({ file, line: 0, column: 0 });

@@ -4,14 +4,7 @@
  * The shapes of the values are those of `jepsen.nemesis`, `jepsen.nemesis.combined` and `jepsen.nemesis.time`. Clock
  * strobes, packet shaping, file corruption and membership changes are left out and reported.
  */
-import {
-  formatDuration,
-  groupBy,
-  InvalidInputError,
-  isRecord,
-  pluralize,
-  shorten,
-} from "../../base/index.ts";
+import { formatDuration, InvalidInputError, isRecord, pluralize, shorten } from "../../base/index.ts";
 import { readRecording, toNemesisSteps, type FaultEntry, type NemesisStep } from "../../history/index.ts";
 import { reject } from "./csv.ts";
 import type { RecordedFault } from "./repairs.ts";
@@ -63,7 +56,7 @@ export function readNemesis(text: string, file: string): RecordedFaults {
     }
   }
   const notes = Array.from(
-    groupBy(skipped, ({ f }) => f),
+    Map.groupBy(skipped, ({ f }) => f),
     ([f, entries]) =>
       `Left out ${pluralize(entries.length, `"${shorten(f)}" operation`)} (from line ${entries[0]!.line}) with no equivalent fault, or with no completion that lists its nodes.`,
   );
@@ -199,7 +192,7 @@ function grudgeOf(value: unknown): Grudge | undefined {
 /** Returns one partition if the grudge separates disjoint groups, and otherwise the directed links that it cuts. */
 function partitionOf(grudge: Grudge): Action[] {
   const nodes = [...grudge.keys()].filter((node) => grudge.get(node)!.length > 0).sort();
-  const groups = [...groupBy(nodes, (node) => grudge.get(node)!.join()).values()];
+  const groups = [...Map.groupBy(nodes, (node) => grudge.get(node)!.join()).values()];
   const droppedBy = (group: readonly string[]): readonly string[] => grudge.get(group[0]!)!;
   const isDisjoint = groups.every(
     (group) => droppedBy(group).join() === nodes.filter((node) => !group.includes(node)).join(),

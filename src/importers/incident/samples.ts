@@ -1,6 +1,5 @@
 /** Reads a time series from a CSV file or from the response to a Prometheus range query. */
 import {
-  groupBy,
   groupDigits,
   isRecord,
   InvalidInputError,
@@ -67,7 +66,7 @@ export function readSamples(
     return [];
   });
   const counts = Array.from(
-    groupBy(skipped, String),
+    Map.groupBy(skipped, String),
     ([value, all]) => `${groupDigits(all.length)} ${value}`,
   );
   const note = `Skipped ${pluralize(skipped.length, "sample")} without a finite value (${counts.join(", ")}).`;

@@ -1,5 +1,5 @@
 /** Aligns the clocks of processes, and finds those that were set back, so that requests from different times appear to overlap. */
-import { addToGroup, groupBy, percentile } from "../../base/index.ts";
+import { addToGroup, percentile } from "../../base/index.ts";
 import { endpointsOf, requestsOf, type Request, type Service } from "./requests.ts";
 
 /** Offsets between two clocks count as equal within this time. */
@@ -30,8 +30,8 @@ export function alignProcesses(services: readonly Service[]): void {
   if (!endpoints.some(({ requests }) => requests.some(isFar))) return;
   const all = services.flatMap(requestsOf);
   const links = new Map<number, (readonly [other: number, aheadUs: number])[]>();
-  for (const [server, received] of groupBy(all.filter(isTimed), ({ instance }) => instance))
-    for (const [client, own] of groupBy(received, ({ caller }) => caller!.instance)) {
+  for (const [server, received] of Map.groupBy(all.filter(isTimed), ({ instance }) => instance))
+    for (const [client, own] of Map.groupBy(received, ({ caller }) => caller!.instance)) {
       const offsetsUs = Float64Array.from(own, (call) => (lowOf(call) + highOf(call)) / 2).sort();
       const aheadUs = Math.round(percentile(offsetsUs, 0.5));
       addToGroup(links, client, [server, Math.abs(aheadUs) > MIN_OFFSET_US ? aheadUs : 0]);
@@ -88,8 +88,8 @@ export function markClockSteps(services: readonly Service[]): Service[] {
     )
       continue;
     const calls = all.filter(isTimed);
-    for (const [server, received] of groupBy(calls, ({ instance }) => instance))
-      for (const [client, own] of groupBy(received, ({ caller }) => caller!.instance)) {
+    for (const [server, received] of Map.groupBy(calls, ({ instance }) => instance))
+      for (const [client, own] of Map.groupBy(received, ({ caller }) => caller!.instance)) {
         // The clock that was set back is the one on which the calls with different offsets have the same times.
         const epochs = splitByOffset(own);
         if (epochs.length < 2) continue;

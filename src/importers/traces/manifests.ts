@@ -6,7 +6,6 @@ import {
   err,
   formatDuration,
   formatList,
-  groupBy,
   isRecord,
   ok,
   parseDuration,
@@ -150,9 +149,9 @@ class ManifestMerger {
       const target = workloads.find(({ name }) => name === valueAtPath(one.spec, ["scaleTargetRef", "name"]));
       return target && this.#serviceOfWorkload(target);
     };
-    for (const [service, own] of groupBy([...kept], serviceOf))
+    for (const [service, own] of Map.groupBy([...kept], serviceOf))
       // A route can be in the namespace of a caller or a gateway, so routes are compared only with each other.
-      for (const rivals of groupBy(own, ({ kind }) => kind === "VirtualService").values()) {
+      for (const rivals of Map.groupBy(own, ({ kind }) => kind === "VirtualService").values()) {
         const namespaces = new Set(rivals.map(({ namespace }) => namespace).filter(Boolean));
         if (service === undefined || namespaces.size < 2) continue;
         const traced = service.label.split(".")[1] ?? "";

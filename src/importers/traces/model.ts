@@ -3,7 +3,6 @@ import {
   addToGroup,
   asRecord,
   formatList,
-  groupBy,
   groupDigits,
   mean,
   percentile,
@@ -239,7 +238,7 @@ class ModelBuilder {
     });
     for (const caller of this.#services) {
       const calls = callsOf(requestsOf(caller)).filter(isSynchronous);
-      const attempts = groupBy(calls.flatMap(attemptsOf), ({ endpoint }) => endpoint.service);
+      const attempts = Map.groupBy(calls.flatMap(attemptsOf), ({ endpoint }) => endpoint.service);
       const sizes = new Map(
         Array.from(this.#pools.get(caller) ?? [], ([to, { limit }]) => [to, limit.atLeast]),
       );
@@ -416,7 +415,10 @@ class ModelBuilder {
         detail: "for publishing",
       });
     const ownPolicies = new Map<Endpoint, unknown>();
-    for (const [target, calls] of groupBy(sent.filter(isSynchronous), ({ endpoint }) => endpoint.service)) {
+    for (const [target, calls] of Map.groupBy(
+      sent.filter(isSynchronous),
+      ({ endpoint }) => endpoint.service,
+    )) {
       const stricter = findStricterPolicies(calls, this.#graph.toleranceUs);
       const others = calls.filter(({ endpoint }) => !stricter.has(endpoint));
       const shared = this.#policyOf(others.length > 0 ? others : calls);
@@ -498,7 +500,7 @@ class ModelBuilder {
 
   /** Adds a client group for each service that receives requests from outside, and returns their total rate. */
   #addClients(): number {
-    const groups = groupBy(this.#load.entries, ({ endpoint }) => endpoint.service);
+    const groups = Map.groupBy(this.#load.entries, ({ endpoint }) => endpoint.service);
     let total = 0;
     for (const [service, entries] of groups) {
       const isTraced = this.#clients.has(service);
@@ -512,7 +514,7 @@ class ModelBuilder {
       const { perSecond, ...rate } = this.#load.rateOf(entries);
       total += perSecond;
       const shares = Array.from(
-        groupBy(typical, ({ endpoint }) => endpoint),
+        Map.groupBy(typical, ({ endpoint }) => endpoint),
         ([endpoint, own]) => ({
           endpoint,
           weight: sum(own.map((request) => this.#load.weightOf(request.caller ?? request))),
@@ -556,7 +558,7 @@ class ModelBuilder {
       }),
     );
     const links = [
-      ...groupBy(
+      ...Map.groupBy(
         edges.filter(({ us }) => us >= 1),
         ({ caller, us }) => `${caller} ${us.toPrecision(2)}`,
       ).values(),

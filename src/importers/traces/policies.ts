@@ -1,13 +1,5 @@
 /** Finds timeouts, retries and outages in the calls between services. */
-import {
-  formatPercent,
-  groupBy,
-  mean,
-  percentile,
-  pluralize,
-  standardDeviation,
-  sum,
-} from "../../base/index.ts";
+import { formatPercent, mean, percentile, pluralize, standardDeviation, sum } from "../../base/index.ts";
 import { formatMeasured } from "./distribution.ts";
 import { callsOf, type Endpoint, type Request } from "./requests.ts";
 import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
@@ -290,7 +282,7 @@ export function findStricterPolicies(
   toleranceUs: number,
 ): Map<Endpoint, Findings> {
   const stricter = new Map<Endpoint, Findings>();
-  const groups = groupBy(
+  const groups = Map.groupBy(
     calls.filter(({ outcome }) => outcome !== "ok"),
     ({ endpoint }) => endpoint,
   );
@@ -415,7 +407,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
       .slice(1)
       .map((retry, index) => ({ index, us: Math.max(0, retry.sentUs - chain[index]!.receivedUs) })),
   );
-  const [first, second, ...later] = Array.from(groupBy(waits, ({ index }) => index).values(), (group) =>
+  const [first, second, ...later] = Array.from(Map.groupBy(waits, ({ index }) => index).values(), (group) =>
     sortedOf(group.map(({ us }) => us)),
   );
   // The ends of a uniform range, from two quantiles that a late timer does not move.

@@ -3,7 +3,6 @@ import {
   addValue,
   createMoments,
   type Moments,
-  groupBy,
   mean,
   percentile,
   popFromHeap,
@@ -42,7 +41,7 @@ function limitOf(
   onWait: (request: Request, waitUs: number) => void,
   toleranceUs: number,
 ): Limit {
-  const replicas = [...groupBy(requests, replicaOf).values()];
+  const replicas = [...Map.groupBy(requests, replicaOf).values()];
   const visits = replicas.map((unsorted, replica) => {
     // Requests are scattered in memory, so each pass over them is slow.
     const keys = new Float64Array(unsorted.length).map((_, at) => arrivalOf(unsorted[at]!));
@@ -158,7 +157,7 @@ export function findServerLimit(service: Service, waits: CallWaits, toleranceUs:
   };
   let parts = withoutBypass(shared);
   if (service.endpoints.size > 1 && shared.limit.unaffected !== undefined) {
-    const own = [...groupBy(requests, endpointOf).values()]
+    const own = [...Map.groupBy(requests, endpointOf).values()]
       .sort((a, b) => b.length - a.length)
       .slice(0, MAX_QUEUES)
       .map(partOf)
@@ -303,7 +302,7 @@ export function findLimitBeforeSpans(
   }
   // Behind a lasting backlog, any limit explains the waits. The spans then show how many workers were busy.
   const [busy] = sortedOf(
-    Array.from(groupBy(calls, ({ instance }) => instance).values(), (own) => {
+    Array.from(Map.groupBy(calls, ({ instance }) => instance).values(), (own) => {
       own.sort((a, b) => a.startUs - b.startUs);
       return peakOverlap(
         own.map(({ startUs }) => startUs),
@@ -346,7 +345,7 @@ const HANDOFF_US = 500;
 /** Returns the calls that have client spans, for each replica of their caller and in order of their start. */
 const byReplica = (attempts: readonly Request[]): Request[][] =>
   Array.from(
-    groupBy(
+    Map.groupBy(
       attempts.filter(({ hasClientSpan, caller }) => hasClientSpan && !caller!.isMistimed),
       ({ caller }) => caller!.instance,
     ).values(),
@@ -450,7 +449,7 @@ function findPoolBeforeSpans(
   if (handoffs < MIN_HANDOFFS) return undefined;
   // A pool for several services passes connections between them, and separate pools do not.
   const shares = Array.from(
-    groupBy(attempts, ({ endpoint }) => endpoint.service).values(),
+    Map.groupBy(attempts, ({ endpoint }) => endpoint.service).values(),
     ({ length }) => length / attempts.length,
   );
   const expected = handoffs * (1 - sum(shares.map((share) => share * share)));

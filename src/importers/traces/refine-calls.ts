@@ -1,5 +1,5 @@
 /** Classifies the calls of a graph: timeouts, outages, background calls, retries and recursion. */
-import { formatList, groupBy, groupDigits, percentile, pluralize, sum } from "../../base/index.ts";
+import { formatList, groupDigits, percentile, pluralize, sum } from "../../base/index.ts";
 import { alignProcesses, markClockSteps } from "./clock-steps.ts";
 import { callTimeOf, linkRetries, markOutages, markTimeouts, sortedOf } from "./policies.ts";
 import {
@@ -23,7 +23,7 @@ export const isSynchronous = ({ caller, topic }: Request): boolean =>
 
 /** Returns the attempts that a service received from other services, by caller. */
 export const attemptsByCaller = (service: Service): Map<Service, Request[]> =>
-  groupBy(requestsOf(service).filter(isSynchronous), ({ caller }) => caller!.endpoint.service);
+  Map.groupBy(requestsOf(service).filter(isSynchronous), ({ caller }) => caller!.endpoint.service);
 
 /** Classifies the calls, adds to the graph's notes, and returns the services that reject requests under load. */
 export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Service, Shedding> {
@@ -145,7 +145,7 @@ const wasAwaited = ({ outcome, hasFailed, outage }: Request): boolean =>
 function markBackground(endpoint: Endpoint, toleranceUs: number): string[] {
   for (const request of endpoint.requests) alignClocks(request);
   const calls = callsOf(endpoint.requests).filter(isSynchronous);
-  return [...groupBy(calls, (call) => call.endpoint)].flatMap(([target, own]) => {
+  return [...Map.groupBy(calls, (call) => call.endpoint)].flatMap(([target, own]) => {
     const judged = own.filter(({ caller }) => wasAwaited(caller!));
     const late = judged.filter(
       (call) => call.receivedUs - call.caller!.endUs > toleranceUs + callTimeOf(call) / 2,
@@ -160,7 +160,7 @@ function markBackground(endpoint: Endpoint, toleranceUs: number): string[] {
 function alignClocks({ calls, startUs, endUs }: Request): void {
   const foreign = calls.filter(({ hasClientSpan, topic }) => !hasClientSpan && topic === undefined);
   if (foreign.length === 0) return;
-  for (const own of groupBy(foreign, ({ instance }) => instance).values()) {
+  for (const own of Map.groupBy(foreign, ({ instance }) => instance).values()) {
     const [fromUs, toUs] = [
       own[0]!.sentUs,
       own.reduce((latest, call) => Math.max(latest, call.receivedUs), -Infinity),
@@ -199,10 +199,10 @@ function cyclicEndpoints(endpoints: readonly Endpoint[]): Set<Endpoint> {
     ["to", "from"],
   ] as const) {
     const remaining = edges.filter(({ from, to }) => left.has(from) && left.has(to));
-    const outgoing = groupBy(remaining, (edge) => edge[near]);
+    const outgoing = Map.groupBy(remaining, (edge) => edge[near]);
     const incoming = new Map(
       Array.from(
-        groupBy(remaining, (edge) => edge[far]),
+        Map.groupBy(remaining, (edge) => edge[far]),
         ([one, { length }]) => [one, length],
       ),
     );

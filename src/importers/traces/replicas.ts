@@ -1,5 +1,5 @@
 /** Counts the replicas of a service, and checks that they share its load evenly. */
-import { countLeading, groupBy, mean, percentile, sum } from "../../base/index.ts";
+import { countLeading, mean, percentile, sum } from "../../base/index.ts";
 import { Z } from "./concurrency-limit.ts";
 import { sortedOf } from "./policies.ts";
 import type { Request } from "./requests.ts";
@@ -22,7 +22,7 @@ export function replicasOf(requests: readonly Request[]): Replicas {
   const traced = requests.find(({ instance }) => instance >= 0)?.instance;
   if (requests.every(({ instance }) => instance === traced || instance < 0)) return measured(1);
   const all = requests.filter(({ instance }) => instance >= 0).sort((a, b) => a.startUs - b.startUs);
-  const processes = groupBy(all, ({ instance }) => instance);
+  const processes = Map.groupBy(all, ({ instance }) => instance);
   const arrivals = Array.from(processes.values(), (own) => sortedOf(own.map(({ startUs }) => startUs)));
   const lifetimes = arrivals.map((own) => {
     // Long pauses between recordings do not make a process idle.
@@ -80,7 +80,7 @@ function imbalanceOf(
   // A request counts as the mean work of its endpoint, so that health checks count for little.
   const works = new Map(
     Array.from(
-      groupBy(all, ({ endpoint }) => endpoint),
+      Map.groupBy(all, ({ endpoint }) => endpoint),
       ([endpoint, own]) => [endpoint, mean(own.map((one) => one.endUs - one.startUs - one.queuedUs))],
     ),
   );

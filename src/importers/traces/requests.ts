@@ -1,5 +1,5 @@
 /** Joins spans into trees of requests. A request has its server's view, and its caller's view if it has a caller. */
-import { addToGroup, formatList, groupBy, pluralize, pushAll } from "../../base/index.ts";
+import { addToGroup, formatList, pluralize, pushAll } from "../../base/index.ts";
 import { ID_PLACEHOLDER, OUTCOMES, type Outcome } from "./conventions.ts";
 import type { Process, SpanKind } from "./span-formats.ts";
 import { COLUMN, NO_PROCESS, RowIndex, type Operation, type SpanTable } from "./span-table.ts";
@@ -273,7 +273,7 @@ class GraphBuilder {
       isPoll: false,
     });
     const polls = new Set<number>();
-    for (const [poll, rows] of groupBy([...linked.keys()].filter(isPolled), (row) => parents[row]!)) {
+    for (const [poll, rows] of Map.groupBy([...linked.keys()].filter(isPolled), (row) => parents[row]!)) {
       const isBatch = rows.every((row) => durationOf(row) >= 0.8 * durationOf(poll));
       const roots = isBatch ? rows.slice(0, 1) : rows;
       for (const root of roots) {
@@ -517,7 +517,7 @@ function mergeRareNames(service: Service): string | undefined {
   for (let at = longest - 1; at > 0; at--) {
     const candidates = [...service.endpoints.values()].filter(({ words }) => words.length > at);
     const shapeOf = ({ words }: Endpoint): string => `${words.length} ${words.slice(0, at).join(" ")}`;
-    for (const group of groupBy(candidates, shapeOf).values()) {
+    for (const group of Map.groupBy(candidates, shapeOf).values()) {
       const values = new Map<string, Request[]>();
       for (const { words, requests } of group)
         for (const request of requests.slice(0, 3)) addToGroup(values, words[at]!, request);

@@ -5,7 +5,6 @@ import {
   formatPercent,
   formatTime,
   formatNumber,
-  groupBy,
   groupDigits,
   isRecord,
   sum,
@@ -96,12 +95,12 @@ const MAX_SHORTFALL = 0.05;
 
 /** Returns a sentence if a service completes fewer requests in the simulation than it did in the recording. */
 function describeShortfall(system: ImportedSystem, simulated: readonly EndpointTotals[]): string | undefined {
-  const totals = groupBy(simulated, ({ service }) => service);
+  const totals = Map.groupBy(simulated, ({ service }) => service);
   // The requests of the run's last moments do not end.
   const latencyS = system.latencies.reduce((most, { p50Us }) => Math.max(most, p50Us), 0) / 1e6;
   const seconds = Math.max(comparedSecondsOf(system) / 2, comparedSecondsOf(system) - latencyS);
   const format = (rate: number): string => `${formatNumber(Number(rate.toPrecision(3)))}/s`;
-  const short = [...groupBy(system.latencies, ({ service }) => service)].flatMap(([service, own]) => {
+  const short = [...Map.groupBy(system.latencies, ({ service }) => service)].flatMap(([service, own]) => {
     const recorded = sum(own.map(({ goodput }) => goodput));
     const completed =
       sum((totals.get(service) ?? []).map(({ requests, errors }) => requests - errors)) / seconds;

@@ -1,5 +1,5 @@
 /** Finds the requests that a service rejected because too many were in flight. */
-import { createMoments, groupBy, percentile, pushAll } from "../../base/index.ts";
+import { createMoments, percentile, pushAll } from "../../base/index.ts";
 import { overlapsOf } from "./concurrency-limit.ts";
 import { sortedOf } from "./policies.ts";
 import { requestsOf, type Request, type Service } from "./requests.ts";
@@ -37,7 +37,7 @@ export function findShedding(service: Service, toleranceUs: number): Shedding | 
   const quick = quickFailuresOf(service);
   if (quick.size < MIN_REJECTED) return undefined;
   const timed = requestsOf(service).filter(({ source, isMistimed }) => source !== "lost" && !isMistimed);
-  const arrivals = [...groupBy(timed, ({ instance }) => instance).values()].flatMap((own) => {
+  const arrivals = [...Map.groupBy(timed, ({ instance }) => instance).values()].flatMap((own) => {
     own.sort((a, b) => a.startUs - b.startUs);
     const startsUs = own.map(({ startUs }) => startUs);
     const endsUs = own.map((request) => (quick.has(request) ? -Infinity : request.endUs));

@@ -6,7 +6,7 @@
  * queue or a stream). It takes the normal latency from the control run, which is the same run without the faults,
  * because the time before the fault may contain too few requests.
  */
-import { countLeading, formatInstant, formatTime, groupBy, ln, mean } from "../../base/index.ts";
+import { countLeading, formatInstant, formatTime, ln, mean } from "../../base/index.ts";
 import type { RequestBins } from "../request-log.ts";
 import { sumBins } from "../request-queries.ts";
 import { endOfRaisedBacklogs, formatLag, indexAt, MIN_LAG_US } from "./backlogs.ts";
@@ -503,7 +503,7 @@ function summarize(observations: readonly Observation[]): NormalLatency {
   const all = latenciesOf(observations);
   const meansUs = new Map(
     Array.from(
-      groupBy(observations, ({ operation }) => operation),
+      Map.groupBy(observations, ({ operation }) => operation),
       ([operation, own]) => [
         operation,
         Math.max(mean(latenciesOf(own)), own.length < SMALL_BASELINE ? mean(all) : 0),

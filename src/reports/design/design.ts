@@ -1,5 +1,5 @@
 /** Writes a design document: what the system consists of, what held in its runs, and the sections of other formats. */
-import { formatList, formatTime, groupBy, InvalidInputError, pluralize } from "../../base/index.ts";
+import { formatList, formatTime, InvalidInputError, pluralize } from "../../base/index.ts";
 import { variantJobs, type StudyPlan } from "../../experiments/index.ts";
 import { describeAssumptions, labelOfCheck, reportedChecks, type RunResult } from "../../scenario/index.ts";
 import type { RunDiagrams } from "../../session/index.ts";
@@ -107,7 +107,7 @@ function guaranteesSection(doc: ReportDocument, results: readonly RunResult[]): 
   );
   const rowsOf = (findings: readonly Finding[]): string[][] =>
     Array.from(
-      groupBy(findings, ({ name }) => name),
+      Map.groupBy(findings, ({ name }) => name),
       ([name, own]) => {
         const [verdict, label] = VERDICTS.find(([one]) => own.some((found) => found.verdict === one))!;
         const matching = own.filter((found) => found.verdict === verdict);

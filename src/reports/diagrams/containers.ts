@@ -1,7 +1,7 @@
 /** The container diagram of the C4 model (Brown, https://c4model.com). */
 import { Graph, layout } from "@dagrejs/dagre";
 import { curveBasis, line } from "d3";
-import { groupBy, groupDigits, pluralize, reachable } from "../../base/index.ts";
+import { groupDigits, pluralize, reachable } from "../../base/index.ts";
 import type { Architecture, Container, Tone } from "../../session/index.ts";
 import { box, erase, figureSvg, fill, stroke, text, widthOf } from "../svg.ts";
 import { arrowhead, labelOf, toMermaidText, type Diagram, type Point } from "./diagram.ts";
@@ -50,7 +50,7 @@ const TONES: Readonly<Record<Macro, Tone>> = {
 export function containerDiagram(architecture: Architecture): Diagram & { readonly omittedCalls: number } {
   const { elements, relations: all } = abridge(architecture);
   // Every element keeps the first arrow that leads to it.
-  const firsts = Array.from(groupBy(all, ({ to }) => to).values(), ([first]) => first!);
+  const firsts = Array.from(Map.groupBy(all, ({ to }) => to).values(), ([first]) => first!);
   const kept = new Set([...new Set([...firsts, ...all])].slice(0, MAX_RELATIONS));
   const relations = all.filter((relation) => kept.has(relation));
   const title = "Container diagram";
@@ -63,7 +63,7 @@ export function containerDiagram(architecture: Architecture): Diagram & { readon
 }
 
 function abridge({ containers, calls }: Architecture): { elements: Element[]; relations: Relation[] } {
-  const outgoing = groupBy(calls, ({ from }) => from);
+  const outgoing = Map.groupBy(calls, ({ from }) => from);
   const isClients = (index: number): boolean => containers[index]!.kind === "clients";
   const indexes = [...containers.keys()];
   const reached = reachable(

@@ -4,7 +4,6 @@ import {
   formatList,
   formatNumber,
   formatTime,
-  groupBy,
   groupDigits,
   InvalidInputError,
   mean,
@@ -181,7 +180,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
 /** Returns first the groups with an SLO, then those that miss it without faults, then those that use the most budget. */
 function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
   const byName = (all: readonly SloRun[]) =>
-    groupBy(
+    Map.groupBy(
       all.flatMap(({ groups }) => groups),
       ({ name }) => name,
     );
@@ -389,7 +388,7 @@ function alertTable(
   groups: readonly Group[],
   run: RunRef,
 ): string[] {
-  const targets = Array.from(groupBy(groups, ({ slo }) => slo.target).keys()).sort((a, b) => b - a);
+  const targets = Array.from(Map.groupBy(groups, ({ slo }) => slo.target).keys()).sort((a, b) => b - a);
   const rows = BURN_ALERTS.map(({ name, burnRate, longUs, shortUs }, at) => {
     const fired = runs.filter(({ alerts }) => alerts[at]!.hasFired);
     const delaysUs = fired.flatMap(({ alerts }) => alerts[at]!.delayUs ?? []);

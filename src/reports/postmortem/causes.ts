@@ -1,5 +1,5 @@
 /** The sections of a postmortem that rest on counterfactual runs: the factors, and the mitigations tried. */
-import { formatWordList, groupBy, groupDigits, pluralize, sum } from "../../base/index.ts";
+import { formatWordList, groupDigits, pluralize, sum } from "../../base/index.ts";
 import {
   addedHarms,
   alsoWithout,
@@ -53,7 +53,7 @@ export function factorsOf(
   // Of several values for one setting, the most effective that leaves the trigger intact stands for it.
   const names = new Set(confirmed.map(nameOf));
   const best = Array.from(
-    groupBy(
+    Map.groupBy(
       confirmed.filter((one) => !includesAny(one, names)),
       nameOf,
     ).values(),
@@ -185,7 +185,9 @@ export function causesSection(incident: Incident): string[] {
     chance = [],
     unknown = [],
     neutral = [],
-  } = Object.fromEntries(groupBy(others, (one) => (isSafeguard(incident, one) ? "safeguard" : roleOf(one))));
+  } = Object.fromEntries(
+    Map.groupBy(others, (one) => (isSafeguard(incident, one) ? "safeguard" : roleOf(one))),
+  );
   const reshaping = neutral.filter((one) => changesFailures(analysis.impact, one));
   const tableOf = (heading: string, removals: readonly Removal[]): string[] =>
     table(
@@ -567,7 +569,7 @@ function agreementOf(incident: Incident, tried: Counterfactual): string {
     confirmed.length > 0
       ? confirmed.toSorted((a, b) => Number(a.direction === "higher") - Number(b.direction === "higher"))
       : notable.slice(0, 1);
-  const sentences = Array.from(groupBy(shown, describeAgreement), ([predicate, same]) => {
+  const sentences = Array.from(Map.groupBy(shown, describeAgreement), ([predicate, same]) => {
     const added = addedHarms(analysis.impact, tried.impact);
     const names = same.map(
       ({ id }) => (added.find((one) => one.id === id) ?? harmOf(analysis.impact, id)!).text,

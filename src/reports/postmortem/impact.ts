@@ -21,21 +21,19 @@ const STATUS_ORDER = ["failed", "degraded", "ok", "unknown"] as const;
 /** Returns the findings of the run, most severe first. Its own headline may not be about the incident. */
 export function findingsOf({ observed }: Incident): Conclusion[] {
   const { summary } = observed.report;
-  return (
-    STATUS_ORDER.flatMap((wanted) =>
-      [summary, ...summary.others].filter(
-        (one) => one.status === wanted && (wanted !== "ok" || one === summary),
-      ),
-    )
-      // Whether the scenario expects a violation means nothing to the reader of a postmortem.
-      .map((one) => ({
-        ...one,
-        title: one.title
-          .replace(" (expected)", "")
-          .replace("(expected; ", "(")
-          .replace(/^Recovered immediately$/, "Recovered as soon as the fault ended"),
-      }))
-  );
+  return STATUS_ORDER.flatMap((wanted) =>
+    [summary, ...summary.others].filter(
+      (one) => one.status === wanted && (wanted !== "ok" || one === summary),
+    ),
+  )
+    // Whether the scenario expects a violation means nothing to the reader of a postmortem.
+    .map((one) => ({
+      ...one,
+      title: one.title
+        .replace(" (expected)", "")
+        .replace("(expected; ", "(")
+        .replace(/^Recovered immediately$/, "Recovered as soon as the fault ended"),
+    }));
 }
 
 export function impactSection(incident: Incident): string[] {

@@ -1,5 +1,5 @@
 /** The conclusions of a study, as sentences that the CLI, the web app and the reports share. */
-import { formatList, formatWordList, groupBy, pluralize } from "../../base/index.ts";
+import { formatList, formatWordList, pluralize } from "../../base/index.ts";
 import {
   checksOf,
   isBinary,
@@ -162,7 +162,7 @@ function describePoint(result: StudyResult, point: SensitivityPoint): PointFindi
         : `${own} instead of ${quote(candidates[point.reference]!)} (${formatList(point.settings)})`,
     // Two requirements can limit the same metric.
     effects: [
-      ...Array.from(groupBy(effects, ({ text }) => text).values(), ([first]) => first!),
+      ...Array.from(Map.groupBy(effects, ({ text }) => text).values(), ([first]) => first!),
       ...(point.kind === "decision" ? effectsOnChecks(result, point.reference, candidate) : []),
     ].sort((a, b) => Number(b.isBetter) - Number(a.isBetter)),
   };
@@ -287,8 +287,8 @@ function notesOf(result: StudyResult): string[] {
       ];
     }),
   );
-  const signatures = groupBy(candidates, ({ runs }) => JSON.stringify(runs));
-  const inert = groupBy(
+  const signatures = Map.groupBy(candidates, ({ runs }) => JSON.stringify(runs));
+  const inert = Map.groupBy(
     result.points.flatMap((point) => (point.kind === "setting" && point.effects.length === 0 ? point : [])),
     ({ setting }) => setting,
   );
@@ -310,7 +310,7 @@ function notesOf(result: StudyResult): string[] {
         : `${listOf(same)} gave identical runs, so the settings in which they differ had no effect.`,
     ),
     ...Array.from(
-      groupBy(caveats, ({ text }) => text),
+      Map.groupBy(caveats, ({ text }) => text),
       ([text, all]) => `${formatList(all.map(({ cell }) => cell))}: ${text}`,
     ),
     ...plan.warnings,

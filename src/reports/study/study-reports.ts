@@ -1,5 +1,5 @@
 /** The two reports of a study: its result, and a decision record in the format of MADR 4.0 (adr.github.io/madr). */
-import { formatList, formatSettingLabel, groupBy, InvalidInputError, shorten } from "../../base/index.ts";
+import { formatList, formatSettingLabel, InvalidInputError, shorten } from "../../base/index.ts";
 import {
   checksOf,
   MAX_STUDY_SEEDS,
@@ -263,7 +263,7 @@ function pointList(doc: ReportDocument, points: readonly PointFinding[]): string
 function riskList(doc: ReportDocument, { candidates }: StudyResult, risks: readonly Finding[]): string[] {
   return list(
     Array.from(
-      groupBy(risks, ({ candidate }) => candidate),
+      Map.groupBy(risks, ({ candidate }) => candidate),
       ([candidate, own]) =>
         nested(
           candidates[candidate]!.name,

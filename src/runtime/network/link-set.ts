@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/index.ts";
 import type { NodeId } from "../program/program.ts";
 
 /**
@@ -50,7 +49,7 @@ export function* representativeLinks(
   const sets = [links, ...others];
   const rows = Array.from(new Set(sets.flat())).filter((row) => row !== undefined);
   const rowIds = new Map<Uint8Array | undefined, number>(rows.map((row, id) => [row, id]));
-  const kinds = groupBy(Array.from(links.keys()), (node) =>
+  const kinds = Map.groupBy(Array.from(links.keys()), (node) =>
     [labels[node], ...sets.map((set) => rowIds.get(set[node])), ...rows.map((row) => row[node])].join(),
   );
   // Two nodes of each kind are needed for the links within that kind.

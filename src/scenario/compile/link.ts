@@ -1,5 +1,5 @@
 /** Resolves the endpoints that systems and clients call, and reports the calls that no endpoint can serve. */
-import { MAX_REPORTED_ERRORS, formatList, groupBy, pushAll } from "../../base/index.ts";
+import { MAX_REPORTED_ERRORS, formatList, pushAll } from "../../base/index.ts";
 import { splitTarget, type DeepCheck, type Linked, type SystemCall } from "../../runtime/index.ts";
 import { KEY_VALUE_OPERATIONS, type EndpointMix } from "../../workloads/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
@@ -210,7 +210,7 @@ class Linker {
         return store === undefined ? [] : [{ ...lease, system, store, at }];
       }),
     );
-    return Array.from(groupBy(uses, ({ name, store }) => `${name} ${store.name}`).values()).flatMap(
+    return Array.from(Map.groupBy(uses, ({ name, store }) => `${name} ${store.name}`).values()).flatMap(
       (same) => {
         const [keyed, whole] = [true, false].map((perKey) => same.find((use) => use.perKey === perKey));
         if (keyed === undefined || whole === undefined) return [];

@@ -1,4 +1,4 @@
-import { groupBy, referencesIn } from "../../base/index.ts";
+import { referencesIn } from "../../base/index.ts";
 import type { CallWindow, ClusterSpec, Recording, TrackedGauge } from "../../runtime/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
@@ -124,7 +124,7 @@ export function summedFleetsOf(
   const selections = requestedMetrics(scenario)
     .filter(({ name }) => knownMetric(name)!.isSampled)
     .map(({ of }) => new Set(of));
-  return Array.from(groupBy(nodes.keys(), (id) => nodes[id]!.group).values()).flatMap((ids) => {
+  return Array.from(Map.groupBy(nodes.keys(), (id) => nodes[id]!.group).values()).flatMap((ids) => {
     const first = nodes[ids[0]!]!;
     const isLike = ({ options, name }: typeof first): boolean =>
       options === first.options && selections.every((names) => names.has(name) === names.has(first.name));

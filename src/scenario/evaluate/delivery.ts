@@ -1,4 +1,4 @@
-import { pluralize, formatInstant, formatList, groupBy } from "../../base/index.ts";
+import { pluralize, formatInstant, formatList } from "../../base/index.ts";
 import { describeOperation, type Cluster, type Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { DELIVERY_CHECKS, type CheckResult } from "./checks.ts";
@@ -117,7 +117,7 @@ function findAnomalies(trace: StoreTrace, isFinal: (entry: Receipt) => boolean):
     doubled: applied.filter(({ effects }) => effects.length > 1).map(({ update }) => update),
     reordered: findReordered(
       applied.sort((a, b) => a.effects[0]!.position - b.effects[0]!.position).map(({ update }) => update),
-      groupBy(
+      Map.groupBy(
         updates.filter(({ index }) => !received.has(index)),
         ({ index }) => coalesced.get(index),
       ),

@@ -5,7 +5,6 @@
  * values that were written only in A's history. Copying those updates into B's history lets the checkers explain such
  * reads.
  */
-import { groupBy } from "../../base/index.ts";
 import type { Cluster, NodeId } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { isUpdate } from "./missing-updates.ts";
@@ -97,7 +96,7 @@ export function storesWithForwarded(
   operations: readonly Operation[],
   cluster: Run,
 ): readonly Store[] {
-  const forwarded = groupBy(forwardedUpdates(operations, cluster), ({ to }) => to);
+  const forwarded = Map.groupBy(forwardedUpdates(operations, cluster), ({ to }) => to);
   return stores.map((store) => {
     const added = Array.from(store.replicas).flatMap((id) => forwarded.get(id) ?? []);
     return {
@@ -153,7 +152,7 @@ function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
   if (entrySystems.length < 2) return new Map();
   const nameOf = keyNames(cluster);
   const called = new Set(calledReplicas(cluster));
-  const clients = groupBy(
+  const clients = Map.groupBy(
     cluster.nodes.filter(({ isReplica }) => !isReplica),
     ({ spec }) => spec.calls,
   );
@@ -164,7 +163,7 @@ function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
         .map(([first]) => first!)
         .filter((node) => called.has(node) && nameOf("", node.id) !== store);
       const targets = Array.from(
-        groupBy(reached, ({ id }) => nameOf("", id)),
+        Map.groupBy(reached, ({ id }) => nameOf("", id)),
         ([target, nodes]) => {
           const mandatory = reachedByEveryWrite(entrySystem, cluster);
           return { store: target, to: nodes[0]!.id, isMandatory: nodes.some((node) => mandatory.has(node)) };

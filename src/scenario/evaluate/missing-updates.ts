@@ -1,4 +1,3 @@
-import { groupBy } from "../../base/index.ts";
 import {
   pendingMessages,
   type ClientRequest,
@@ -86,14 +85,14 @@ export function traceUpdates(
   const paths = entrySystemsOf(cluster).flatMap((front) =>
     reachableStores(front, cluster).map((members) => ({ front, members })),
   );
-  const stores = Array.from(groupBy(paths, ({ members }) => members[0]!)).flatMap(([store, own]) => {
+  const stores = Array.from(Map.groupBy(paths, ({ members }) => members[0]!)).flatMap(([store, own]) => {
     const received = receiptsOf(own[0]!.members, notes, restarted);
     return received === undefined ? [] : { store, received, fronts: own.map(({ front }) => front) };
   });
   if (stores.length === 0) return [];
   const entrySystemOf = entrySystemLookup(cluster);
   const pendingByStore = pendingUpdates(restarted, operations);
-  const skippedCalls = groupBy(
+  const skippedCalls = Map.groupBy(
     notes.filter(({ kind }) => kind === "skipped-call"),
     ({ text }) => text,
   );
@@ -106,7 +105,7 @@ export function traceUpdates(
     if (!byShard.has(shard.of))
       byShard.set(
         shard.of,
-        groupBy(updates, ({ key }) => shardOf(store, plainKey(key!))),
+        Map.groupBy(updates, ({ key }) => shardOf(store, plainKey(key!))),
       );
     return byShard.get(shard.of)!.get(group) ?? [];
   };
@@ -260,7 +259,7 @@ function coalescedUpdates(
   store: string | undefined,
   isStoredOrPending: (operationId: number) => boolean,
 ): ReadonlyMap<number, number> {
-  const bySystem = groupBy(
+  const bySystem = Map.groupBy(
     notes.filter(
       ({ kind, node }) =>
         (kind === "discard" || kind === "buffered") &&

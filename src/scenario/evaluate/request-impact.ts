@@ -1,5 +1,5 @@
 /** Counts the requests that a run served badly, and finds the period in which most of them fall. */
-import { countLeading, groupBy, sum } from "../../base/index.ts";
+import { countLeading, sum } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type RequestSeries } from "../../metrics/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
@@ -603,7 +603,7 @@ function findSevereOutages(bins: readonly Bin[], startsUs: readonly number[], en
   const secondOf = ({ timeUs }: Pick<Bin, "timeUs">): number => Math.floor(timeUs / 1e6);
   // Background errors must not extend or join outages.
   const failing = new Set(
-    Array.from(groupBy(bins, secondOf)).flatMap(([second, own]) =>
+    Array.from(Map.groupBy(bins, secondOf)).flatMap(([second, own]) =>
       sum(own.map(({ bad, requests }) => bad - MIN_OUTAGE.fraction * requests)) >= 0 ? second : [],
     ),
   );

@@ -1,4 +1,4 @@
-import { groupBy, valuesOf } from "../../base/index.ts";
+import { valuesOf } from "../../base/index.ts";
 import { describeFault, type Cluster } from "../../runtime/index.ts";
 import { lineOf } from "../compile/fault-lines.ts";
 import { toFault } from "../compile/fault-plan.ts";
@@ -71,7 +71,7 @@ function skippedByEntry(
   const { initial, entries } = planOf(scenario, seed);
   // Match each recorded fault to its entry in `faults` by time and description. Identical faults at the same time start
   // in the order of their entries, so reverse the entries to pop them in that order.
-  const pending = groupBy(
+  const pending = Map.groupBy(
     entries.filter(({ disabled }) => !disabled).toReversed(),
     ({ atUs, fault }) => `${atUs} ${describeFault(fault)}`,
   );
@@ -122,7 +122,7 @@ function findSkippedActions(
   reasons: ReadonlyMap<number, string>,
 ): SkippedFault[] {
   const { faults, controllers = {} } = scenario.document;
-  const actions = groupBy(
+  const actions = Map.groupBy(
     valuesOf(cluster.notes).filter(({ fault }) => fault?.issuer !== undefined),
     ({ fault }) => `${fault!.issuer!} ${describeFault(fault!.fault)}`,
   );

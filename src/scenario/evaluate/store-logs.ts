@@ -1,4 +1,4 @@
-import { formatList, groupBy, isLeadingRole, valuesOf } from "../../base/index.ts";
+import { formatList, isLeadingRole, valuesOf } from "../../base/index.ts";
 import type { ClientRequest, Cluster, Node, Note, Program, Value } from "../../runtime/index.ts";
 import { createSessionStore, executeOnce } from "../../protocols/index.ts";
 import { disturbancesOf, mayRestart, scheduledFaults } from "../metrics/recovery/disturbances.ts";
@@ -42,7 +42,7 @@ export function receiptsFromLog(
       (max, { program, state }) => Math.max(max, program.store?.committedCount?.(state) ?? Infinity),
       0,
     );
-  return groupBy(
+  return Map.groupBy(
     executedEntries(log, members[0]!.program).map((entry) => ({
       ...entry,
       isCommitted: entry.position < committedLength,
@@ -87,7 +87,7 @@ function undisputedLog(
  */
 export function receiptsFromTimestamps(members: readonly Node[], notes: readonly Note[]): Receipts {
   const ids = new Set(members.map(({ id }) => id));
-  return groupBy(
+  return Map.groupBy(
     notes
       .filter(({ kind, node }) => kind === "version" && ids.has(node))
       .map(({ value }, position) => ({ operationId: value, position, hasEffect: true, isCommitted: true })),
@@ -182,7 +182,7 @@ function findFinalLog(
 export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster): string | undefined {
   const notes = valuesOf(cluster.notes);
   let restarted: Cluster | undefined;
-  const split = Array.from(groupBy(replicas, ({ spec }) => spec.group)).find(
+  const split = Array.from(Map.groupBy(replicas, ({ spec }) => spec.group)).find(
     ([store, members]) =>
       hadCrashOrFailover(store, cluster, notes) &&
       findFinalLog(members, notes, (restarted ??= cluster.withAllRestarted())).hasRival,

@@ -6,7 +6,6 @@ import {
   formatAvailability,
   formatPercent,
   formatTime,
-  groupBy,
   groupDigits,
   MAX_LISTED,
 } from "../../base/index.ts";
@@ -792,7 +791,7 @@ function concludeOutdatedClaims(claims: readonly ClaimResult[], isInteractive: b
 
 /** Merges findings with the same title into one with a count, if there are too many to list. */
 function mergeRepeated(findings: readonly Conclusion[]): Conclusion[] {
-  return Array.from(groupBy(findings, ({ title }) => title)).flatMap(([title, matching]) => {
+  return Array.from(Map.groupBy(findings, ({ title }) => title)).flatMap(([title, matching]) => {
     if (matching.length <= MAX_LISTED) return matching;
     const detail = formatList(
       matching.map((one) => one.detail),

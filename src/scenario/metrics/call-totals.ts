@@ -2,7 +2,6 @@
  * Computes the totals of each endpoint and edge. Kept separate from `call-metrics.ts`, which the web app loads on
  * demand.
  */
-import { groupBy } from "../../base/index.ts";
 import { sumCallCounts, UNNAMED, type CallCounts, type Cluster } from "../../runtime/index.ts";
 import { summarizeHistogram } from "./summary-statistics.ts";
 
@@ -39,7 +38,7 @@ export function callTotalsOf({ recorder: { calls }, nodes }: Cluster): {
   readonly edges?: readonly EdgeTotals[];
 } {
   if (calls === undefined) return {};
-  const systems = groupBy(
+  const systems = Map.groupBy(
     nodes.filter(({ isReplica }) => isReplica),
     ({ spec }) => spec.group ?? UNNAMED.replica,
   );

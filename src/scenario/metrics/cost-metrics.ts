@@ -1,5 +1,5 @@
 /** The cost of a month at the rates of a run, from the scenario's `prices`. See docs/cost.md. */
-import { assert, groupBy } from "../../base/index.ts";
+import { assert } from "../../base/index.ts";
 import type { Node, NodeId, NodePrices, NodeUsage, Note } from "../../runtime/index.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { requestsOf } from "./requests.ts";
@@ -121,7 +121,7 @@ function usageCost(view: RunView, costOf: (usage: NodeUsage, prices: NodePrices)
 function provisionedCost(view: RunView, priceOf: (prices: NodePrices) => number): number {
   const { cluster, fromUs, untilUs } = view;
   const changes = (view.whole ?? view).notes.filter(({ kind }) => kind === "replica" || kind === "status");
-  const notesOf = groupBy(changes, ({ node }) => node);
+  const notesOf = Map.groupBy(changes, ({ node }) => node);
   return cluster.spec.billing!.prices.reduce((sum, prices, id) => {
     if (prices === undefined || !isSelected(id, prices, view)) return sum;
     const node = cluster.nodes[id]!;

@@ -1,5 +1,4 @@
 /** Utilization and waiters of each pool and local lock. */
-import { groupBy } from "../../base/index.ts";
 import { UNNAMED, type Cluster, type Node } from "../../runtime/index.ts";
 import type { Metric, RunView } from "./metric.ts";
 
@@ -83,18 +82,21 @@ export function resourceTotalsOf(
       .usageOf(id, index, nowUs)
       .map(([resource, usage]) => ({ service: spec.group ?? UNNAMED.replica, resource, ...usage })),
   );
-  return Array.from(groupBy(rows, ({ service, resource }) => `${service} ${resource}`).values(), (parts) => {
-    const sum = (field: "availableUs" | "heldUs" | "waitedUs"): number =>
-      parts.reduce((total, one) => total + one[field], 0);
-    const { service, resource } = parts[0]!;
-    const [kind, name] = resource.split(" ") as [ResourceTotals["kind"], string];
-    return {
-      service,
-      kind,
-      name,
-      utilization: sum("availableUs") === 0 ? null : sum("heldUs") / sum("availableUs"),
-      meanWaiters: durationUs <= 0 ? 0 : sum("waitedUs") / durationUs,
-      maxWaiters: Math.max(...parts.map(({ maxWaiters }) => maxWaiters)),
-    };
-  });
+  return Array.from(
+    Map.groupBy(rows, ({ service, resource }) => `${service} ${resource}`).values(),
+    (parts) => {
+      const sum = (field: "availableUs" | "heldUs" | "waitedUs"): number =>
+        parts.reduce((total, one) => total + one[field], 0);
+      const { service, resource } = parts[0]!;
+      const [kind, name] = resource.split(" ") as [ResourceTotals["kind"], string];
+      return {
+        service,
+        kind,
+        name,
+        utilization: sum("availableUs") === 0 ? null : sum("heldUs") / sum("availableUs"),
+        meanWaiters: durationUs <= 0 ? 0 : sum("waitedUs") / durationUs,
+        maxWaiters: Math.max(...parts.map(({ maxWaiters }) => maxWaiters)),
+      };
+    },
+  );
 }

@@ -1,4 +1,4 @@
-import { assert, countLeading, groupBy, isDeepEqual, lastOf, valueAt, valuesOf } from "../../base/index.ts";
+import { assert, countLeading, isDeepEqual, lastOf, valueAt, valuesOf } from "../../base/index.ts";
 import {
   defaultResult,
   measureNode,
@@ -75,7 +75,7 @@ function censoredIfUnobserved(metric: Metric, measure: string): Metric {
         replicas?.has(node) !== false &&
         cluster.nodes[node]!.program.metrics?.measures[measure] !== undefined,
     );
-    const stop = Array.from(groupBy(statuses, ({ node }) => node).values())
+    const stop = Array.from(Map.groupBy(statuses, ({ node }) => node).values())
       .flatMap((own) => own.filter((_, at) => (own[at + 1]?.timeUs ?? Infinity) > fromUs))
       .find(({ text }) => text !== "up");
     return stop && `${cluster.nameOf(stop.node)} was ${stop.text} and could not observe failures`;
@@ -120,7 +120,7 @@ function idsOf(nodes: readonly Node[]): ReadonlySet<NodeId> {
 function increaseInUse(view: RunView, measure: string, nodes: readonly Node[]): number | null {
   if (counterIncrease(view, measure, idsOf(nodes)) === null) return null;
   let total = 0;
-  for (const alike of groupBy(nodes, ({ inUse }) => JSON.stringify(inUse)).values())
+  for (const alike of Map.groupBy(nodes, ({ inUse }) => JSON.stringify(inUse)).values())
     for (const period of alike[0]!.inUse ?? [{ fromUs: 0, toUs: Infinity }]) {
       const [fromUs, untilUs] = [Math.max(view.fromUs, period.fromUs), Math.min(view.untilUs, period.toUs)];
       const part = { ...view, whole: view.whole ?? view, fromUs, untilUs };

@@ -1,5 +1,5 @@
 /** Measures in a run what `estimateCapacity` estimates. */
-import { groupBy, sum, valuesOf } from "../../base/index.ts";
+import { sum, valuesOf } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import { CPU, type CapacityEstimate, type ResourceEstimate } from "../topology/capacity.ts";
 import { resourceTotalsOf } from "./resource-metrics.ts";
@@ -19,7 +19,7 @@ export function withSimulatedValues(
 ): CapacityEstimate {
   const untilUs = isDone ? cluster.spec.untilUs : cluster.nowUs;
   if (untilUs === 0) return estimate;
-  const systems = groupBy(
+  const systems = Map.groupBy(
     cluster.nodes.filter(({ isReplica }) => isReplica),
     ({ spec }) => spec.group ?? "cluster",
   );

@@ -1,6 +1,5 @@
 /** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
 import type { z } from "zod";
-import { groupBy } from "../../base/index.ts";
 import { KEY_VALUE_OPERATIONS } from "../../workloads/index.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { parseRestartSettings } from "../compile/restart-settings.ts";
@@ -102,7 +101,7 @@ function withoutServices(
 /** Removes the copies of a diagnostic that each shard of a system reports. */
 function withoutRepeats(problems: readonly Diagnostic[]): Diagnostic[] {
   return Array.from(
-    groupBy(problems, ({ path, problem }) => `${path.join()} ${problem}`).values(),
+    Map.groupBy(problems, ({ path, problem }) => `${path.join()} ${problem}`).values(),
     ([first]) => first!,
   );
 }

@@ -5,7 +5,7 @@
  * Only a service with `endpoints` interprets an endpoint name. Load balancers, caches, queues, streams, outboxes and
  * services without `endpoints` forward it.
  */
-import { groupBy, reachable } from "../../base/index.ts";
+import { reachable } from "../../base/index.ts";
 import type { EndpointInfo, LinkedTarget, SystemCall } from "../../runtime/index.ts";
 import { programs } from "../programs.ts";
 import type { System } from "./systems.ts";
@@ -59,7 +59,7 @@ export class EndpointGraph {
       this.#hasRoutes ||= calls.some(({ routesEndpoint }) => routesEndpoint !== undefined);
       this.#calls.set(
         system,
-        groupBy(calls, ({ from }) => from),
+        Map.groupBy(calls, ({ from }) => from),
       );
       this.#endpoints.set(system, system.program.server?.endpoints?.(options));
     }

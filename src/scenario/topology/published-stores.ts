@@ -1,4 +1,4 @@
-import { addToGroup, groupBy } from "../../base/index.ts";
+import { addToGroup } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import { callerOf, mergeOverlapping, type Store } from "../evaluate/store-histories.ts";
 import { reachableStores, reachedByEveryWrite } from "./reachability.ts";
@@ -81,7 +81,7 @@ export function replicaSplitter(
   const writesOf = (replica: Node): string =>
     partiallyWritten.has(replica) ? `only ${replica.spec.group}` : (receivedFrom.get(replica) ?? []).join();
   return (replicas) =>
-    Array.from(groupBy(new Set([replicas, ...publishedTo(replicas, cluster)].flat()), writesOf).values());
+    Array.from(Map.groupBy(new Set([replicas, ...publishedTo(replicas, cluster)].flat()), writesOf).values());
 }
 
 // This module groups replicas and client operations by data store, as input to the correctness checks, such as

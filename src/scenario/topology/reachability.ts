@@ -1,6 +1,6 @@
 /** Finds the systems and stores that requests can reach. */
 import { allFaultsOf } from "../compile/fault-plan.ts";
-import { groupBy, reachable } from "../../base/index.ts";
+import { reachable } from "../../base/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import { clientGroupsOf, controllerOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { isAlwaysCalled, type Node, type NodeId, type SystemCall } from "../../runtime/index.ts";
@@ -60,7 +60,7 @@ export function connectedVia(calls: readonly Call[]): (names: readonly Name[]) =
 }
 
 function reachableVia(calls: readonly Call[]): (names: readonly Name[]) => ReadonlySet<Name> {
-  const outgoing = groupBy(calls, ({ from }) => from);
+  const outgoing = Map.groupBy(calls, ({ from }) => from);
   return (names) => reachable(names, (name) => outgoing.get(name)?.map(({ to }) => to) ?? []);
 }
 

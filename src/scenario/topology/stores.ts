@@ -1,4 +1,4 @@
-import { groupBy, reachable } from "../../base/index.ts";
+import { reachable } from "../../base/index.ts";
 import type { Cluster, Node, SystemCall } from "../../runtime/index.ts";
 import { programs } from "../programs.ts";
 
@@ -56,7 +56,7 @@ export function membersOf(group: string | undefined, nodes: readonly Node[]): re
   if (!replicasBySystem.has(nodes))
     replicasBySystem.set(
       nodes,
-      groupBy(membersOf(undefined, nodes), ({ spec }) => spec.group),
+      Map.groupBy(membersOf(undefined, nodes), ({ spec }) => spec.group),
     );
   return replicasBySystem.get(nodes)!.get(group) ?? [];
 }

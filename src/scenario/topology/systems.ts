@@ -1,4 +1,4 @@
-import { addToGroup, groupBy, memoize, reachable } from "../../base/index.ts";
+import { addToGroup, memoize, reachable } from "../../base/index.ts";
 import { RULE_PROGRAM } from "../../controllers/index.ts";
 import {
   selectorsOfSlot,
@@ -59,7 +59,7 @@ export function isController({ program }: System): boolean {
  * and only if it holds for all shards of that system.
  */
 export function commonToShards<T>(systems: readonly System[], find: (system: System) => readonly T[]): T[] {
-  return Array.from(groupBy(systems, (system) => system.settings.shardOf ?? system).values()).flatMap(
+  return Array.from(Map.groupBy(systems, (system) => system.settings.shardOf ?? system).values()).flatMap(
     (shards) => {
       const others = shards.slice(1).map((shard) => JSON.stringify(find(shard)));
       return find(shards[0]!).filter((one) => others.every((all) => all.includes(JSON.stringify(one))));
@@ -69,7 +69,7 @@ export function commonToShards<T>(systems: readonly System[], find: (system: Sys
 
 /** Returns the shards of each sharded system, by its name. */
 export function shardsOf(systems: readonly System[]): ReadonlyMap<string, readonly System[]> {
-  return groupBy(
+  return Map.groupBy(
     systems.filter(({ settings }) => settings.shardOf !== undefined),
     ({ settings }) => settings.shardOf!,
   );
@@ -195,7 +195,7 @@ export function callersOf(system: System, groups: readonly ClientGroup[]): reado
   if (!groupsByTarget.has(groups))
     groupsByTarget.set(
       groups,
-      groupBy(groups, ({ calls }) => calls),
+      Map.groupBy(groups, ({ calls }) => calls),
     );
   return groupsByTarget.get(groups)!.get(system.name) ?? [];
 }

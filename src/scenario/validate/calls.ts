@@ -1,5 +1,5 @@
 /** Validates the calls between systems and client groups. */
-import { groupBy, reachable } from "../../base/index.ts";
+import { reachable } from "../../base/index.ts";
 import type { Program } from "../../runtime/index.ts";
 import { optionProblem } from "../parse/node-options.ts";
 import { programServesClients } from "./program.ts";
@@ -29,7 +29,7 @@ export function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
-  const callsTo = groupBy(calls, ({ to }): string | undefined => to);
+  const callsTo = Map.groupBy(calls, ({ to }): string | undefined => to);
   if (problems.length === 0)
     for (const store of systems.filter(({ program }) => program.store?.contents !== undefined))
       problems.push(...checkKinds(store, groupsReaching(store, groups, callsTo)));
@@ -135,7 +135,7 @@ function checkCall(
   )
     return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
   // All shards of a system have the same program.
-  const receivers = groupBy(
+  const receivers = Map.groupBy(
     operationReceivers(system, systems),
     ({ name, settings }) => settings.shardOf ?? name,
   );

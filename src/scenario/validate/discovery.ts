@@ -1,6 +1,5 @@
 /** Validates registries, their records and the callers that use them. */
 import { allFaultsOf } from "../compile/fault-plan.ts";
-import { groupBy } from "../../base/index.ts";
 import type { Records, SystemCall } from "../../runtime/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
@@ -28,7 +27,7 @@ export function checkDiscovery(
     ...registries.flatMap((registry) => checkRegistry(registry, sections, servers, systems)),
   ];
   if (problems.length > 0 || !areClientsKnown) return problems;
-  const used = groupBy(users, ({ registry }) => registry);
+  const used = Map.groupBy(users, ({ registry }) => registry);
   return registries
     .filter(({ name }) => !used.has(name!))
     .map(({ name = "cluster", path }) => ({

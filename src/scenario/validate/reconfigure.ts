@@ -1,6 +1,6 @@
 /** Validates `reconfigure` faults. Every setting is either applied or rejected with the reason. */
 import type { ZodObject, ZodPipe } from "zod";
-import { groupBy, isRecord } from "../../base/index.ts";
+import { isRecord } from "../../base/index.ts";
 import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
 import {
   changedOptions,
@@ -73,7 +73,7 @@ export function checkReconfigure(fault: Reconfigure, nodes: Nodes, path: Path, d
   // Several targets can have the same problem with a setting. Report the first.
   if (problems.length > 0)
     return Array.from(
-      groupBy(problems, (one) => JSON.stringify([one.path, one.found])).values(),
+      Map.groupBy(problems, (one) => JSON.stringify([one.path, one.found])).values(),
       ([first]) => first!,
     );
   if (fault.restartNodes === true) return checkRestart([...selected], written, nodes, path, data);

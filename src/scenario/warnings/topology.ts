@@ -1,5 +1,5 @@
 import { meanUs } from "../../kernel/index.ts";
-import { groupBy, reachable } from "../../base/index.ts";
+import { reachable } from "../../base/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import { isAlwaysCalled, SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -161,8 +161,8 @@ export class Topology {
     this.edges = edges.flatMap((edge) =>
       this.calleesOf(edge.from, edge.to.name).map((to) => ({ ...edge, to })),
     );
-    this.#outgoing = groupBy(this.edges, ({ from }) => from);
-    this.#incoming = groupBy(this.edges, ({ to }) => to);
+    this.#outgoing = Map.groupBy(this.edges, ({ from }) => from);
+    this.#incoming = Map.groupBy(this.edges, ({ to }) => to);
     this.hasReplicaSets = this.systems.some(({ settings }) => settings.replicaSet !== undefined);
     const pairs: (readonly [Owner, Owner])[] = [
       ...Array.from(

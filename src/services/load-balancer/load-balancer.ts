@@ -1,4 +1,4 @@
-import { groupBy, sum } from "../../base/index.ts";
+import { sum } from "../../base/index.ts";
 import { Backends } from "./backends.ts";
 import { forward, onCancel, onRequest, runHealthChecks, sendHealthCheck, settle } from "./requests.ts";
 import {
@@ -293,7 +293,7 @@ function saturation(state: BalancerState): (Saturation | undefined)[] {
   const of = (one: Destination): Saturation | undefined =>
     state.options.policy.bulkhead === undefined ? one.saturation : saturationOf(edges[one.index]!);
   return Array.from(
-    groupBy(state.destinations, ({ system }) => system).values(),
+    Map.groupBy(state.destinations, ({ system }) => system).values(),
     (same) => same.map(of).sort((a, b) => (b?.heldBack ?? 0) - (a?.heldBack ?? 0))[0],
   );
 }

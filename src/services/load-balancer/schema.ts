@@ -1,6 +1,6 @@
 import { withRateLimit } from "../rate-limit.ts";
 import * as z from "zod";
-import { groupBy, pluralize, sum } from "../../base/index.ts";
+import { pluralize, sum } from "../../base/index.ts";
 import {
   destinationsOf,
   findPreset,
@@ -228,7 +228,7 @@ function listCalls(config: BalancerConfig): readonly SystemCall[] {
       ...validateShardSize(shuffleShardSize, system, nodes),
     ],
   });
-  const bySystem = groupBy(destinationsOf(routes), ({ name }) => splitDestination(name).system);
+  const bySystem = Map.groupBy(destinationsOf(routes), ({ name }) => splitDestination(name).system);
   if (calls !== undefined) return [callTo(calls, ["calls"])];
   // A `reconfigure` fault can send requests to any of the systems, so the calls do not reflect shares and mirrors.
   return Array.from(bySystem, ([system, uses]) => ({

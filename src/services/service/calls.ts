@@ -1,5 +1,4 @@
 /** Describes a service's endpoints and calls to the rest of the simulator, for validation and analysis. */
-import { groupBy } from "../../base/index.ts";
 import { callsInProgress, describeBackgroundCall } from "../../rpc/index.ts";
 import {
   splitTarget,
@@ -20,7 +19,7 @@ import { allSteps, visitSteps } from "./steps/validate.ts";
 export function serviceEndpoints(options: ServiceOptions): ReadonlyMap<string, EndpointInfo> | undefined {
   const { endpoints } = options;
   if (endpoints === undefined) return undefined;
-  const keyUses = groupBy(planOf(options).keyUses, ({ from }) => from);
+  const keyUses = Map.groupBy(planOf(options).keyUses, ({ from }) => from);
   return new Map(
     Object.entries(endpoints).map(([name, steps]) => {
       const [[first] = [], ...others] = listSteps(steps, []);
@@ -97,11 +96,11 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
   const { sites, edges, steps } = planOf(options);
   const names = Object.keys(options.endpoints ?? {});
   const withFallback = new Set(names.filter((name) => hasFallback(options, name)));
-  const byKind = groupBy(names, (name) => kindOf(options, name));
+  const byKind = Map.groupBy(names, (name) => kindOf(options, name));
   const groupOf = (site: CallSite): string =>
     `${kindOf(options, site.from)} ${kindSent(options, site)} ${edges[site.edge]!.to}`;
   const certainCallers = new Map(
-    Array.from(groupBy(sites.filter(isAlwaysMade), groupOf), ([group, members]) => [
+    Array.from(Map.groupBy(sites.filter(isAlwaysMade), groupOf), ([group, members]) => [
       group,
       new Set(members.map(({ from }) => from)).size,
     ]),

@@ -99,7 +99,7 @@ import {
 } from "./options.ts";
 import { needsProcessorSharing, takeCompleted } from "./processor-sharing.ts";
 import { createService, type ServiceState } from "./state.ts";
-import { groupBy, meanValue, PersistentMap, quantileValue } from "../../base/index.ts";
+import { meanValue, PersistentMap, quantileValue } from "../../base/index.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { endpointChangeProblems } from "./steps/change.ts";
 import { reorderQueue, waitingHandles } from "./waiting-queue.ts";
@@ -416,7 +416,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   const { options, adaptiveLimit, checks, hadWork, plan, rpc } = state;
   const [refused, throttled] = [state.refused + checks.refused, state.throttled + checks.throttled];
   const [shed, expired] = [state.shed + checks.shed, state.expired + checks.expired];
-  const byPolicy = groupBy(plan.edges.keys(), (edge) => plan.edges[edge]!.policyAt.join("."));
+  const byPolicy = Map.groupBy(plan.edges.keys(), (edge) => plan.edges[edge]!.policyAt.join("."));
   const policies = Array.from(byPolicy, ([path, edges]) =>
     untriggeredLayers(
       path,

@@ -1,4 +1,4 @@
-import { groupBy, sum } from "../../base/index.ts";
+import { sum } from "../../base/index.ts";
 import { UNNAMED } from "../../runtime/index.ts";
 import {
   callsBetween,
@@ -19,7 +19,7 @@ export function architectureOf({ document }: Scenario): Architecture {
   for (const { name = UNNAMED.client, kind, count } of groups)
     containers.push({ name, kind: "clients", program: kind, count, spares: 0 });
   const systems = systemsOf(document).filter((system) => !isController(system));
-  for (const all of groupBy(systems, (system) => system.settings.shardOf ?? system).values()) {
+  for (const all of Map.groupBy(systems, (system) => system.settings.shardOf ?? system).values()) {
     const { name = UNNAMED.replica, program, settings } = all[0]!;
     const inUse = all.filter((system) => system.settings.isReserved !== true);
     for (const system of all) indexes.set(system.name, containers.length);

@@ -1,5 +1,5 @@
 /** Chooses requests of a run, and turns their spans and protocol messages into the steps of sequence diagrams. */
-import { groupBy, reachable } from "../../base/index.ts";
+import { reachable } from "../../base/index.ts";
 import {
   EventKind,
   isDrop,
@@ -58,7 +58,7 @@ function windowAt(timeline: Timeline, fromUs: number): Window {
       ({ kind, name, end }) => kind === "internal" && name === "request" && (end?.timeUs ?? -1) >= fromUs,
     );
     if (requests.length === 0 && count < MAX_WINDOW_EVENTS && cluster.events < events) continue;
-    const children = groupBy(spans, ({ parent }) => parent);
+    const children = Map.groupBy(spans, ({ parent }) => parent);
     return { cluster, firstEvent, requests, childrenOf: ({ id }) => children.get(id) ?? [] };
   }
 }
@@ -131,7 +131,7 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
   for (const call of shown)
     for (const record of protocolMessagesOf(serverOf(call), window)) owners.set(record, call);
   const records = admit([...owners.keys()], MAX_MESSAGES, (at) => [trace.peer(at), trace.node(at)]);
-  const messagesOf = groupBy(records, (record) => owners.get(record)!);
+  const messagesOf = Map.groupBy(records, (record) => owners.get(record)!);
 
   /** The sending event and the receiver of each dropped message. */
   const drops = new Set<string>();

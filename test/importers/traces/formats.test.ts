@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../../src/base/index.ts";
 import {
@@ -168,7 +168,7 @@ describe("bad input", () => {
       fc.double({ min: 0, max: 0.95, noNaN: true }),
     );
     await fc.assert(
-      fc.asyncProperty(cut, async ([text, isGzip, fraction]) => {
+      fc.property(cut, async ([text, isGzip, fraction]) => {
         const bytes = isGzip ? gzipSync(text) : Buffer.from(text);
         const part = bytes.subarray(0, Math.floor(fraction * bytes.length));
         fc.pre(isGzip || !/\}\r?\n?$/.test(part.toString()) || text !== FILES["OTLP lines"]);

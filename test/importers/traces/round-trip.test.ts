@@ -1,5 +1,5 @@
 /** Exports the traces of generated systems, and imports them again. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { reachable } from "../../../src/base/index.ts";
 import { createRun, type Scenario } from "../../../src/scenario/index.ts";
@@ -69,7 +69,7 @@ function callGraphOf({ written }: Scenario): Map<string, number> {
 }
 
 it("recovers the call graph of 100 generated systems", async () => {
-  const property = fc.asyncProperty(system, async (services) => {
+  const property = fc.property(system, async (services) => {
     const all: Record<string, unknown> = {
       ...Object.fromEntries(SERVICES.map((name, at) => [name, services[at]])),
       jobs: { program: "queue", consumer: "worker.process-jobs", prefetch: 100 },

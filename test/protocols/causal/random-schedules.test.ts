@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../src/runtime/index.ts";
 import { plans } from "../raft/random-faults.ts";
@@ -21,8 +21,8 @@ function expectConverged(cluster: Cluster): void {
 }
 
 describe("random schedules", () => {
-  it("preserve causal convergence at any replica if sessions carry tokens", () => {
-    fc.assert(
+  it("preserve causal convergence at any replica if sessions carry tokens", async () => {
+    await fc.assert(
       fc.property(
         plans,
         options,
@@ -58,8 +58,8 @@ describe("random schedules", () => {
     );
   });
 
-  it("preserve causal convergence without tokens if each client uses one replica", () => {
-    fc.assert(
+  it("preserve causal convergence without tokens if each client uses one replica", async () => {
+    await fc.assert(
       fc.property(plans, options, links, sync, seeds, (faults, chosen, link, disk, seed) => {
         const run = runStore(
           "causal",

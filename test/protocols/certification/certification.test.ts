@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
@@ -96,7 +96,7 @@ it("commits only on the side of a partition that has a majority", () => {
   expect(outcomesOf({}, transactions, { faults })).toEqual(["timeout", [], [null, 2]]);
 });
 
-it("provides snapshot isolation and converges despite faults, retries and duplicates", () => {
+it("provides snapshot isolation and converges despite faults, retries and duplicates", async () => {
   const trouble = fc.record({
     seed: fc.nat(1_000),
     network: fc.record({
@@ -119,7 +119,7 @@ it("provides snapshot isolation and converges despite faults, retries and duplic
     policy: { preset: "failover", timeout: "60ms", deadline: "600ms" },
     until: "2s",
   };
-  fc.assert(
+  await fc.assert(
     fc.property(trouble, (more) => {
       const checks = ["snapshot-isolation", "certification/*"];
       const run = runOf({ operationTime: "exponential(2ms)" }, workload, {

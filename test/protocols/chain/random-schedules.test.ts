@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
@@ -20,8 +20,8 @@ const seeds = fc.nat(1_000_000);
 const faults = plansWithoutClockFaults.map((plan) => plan.filter(([, fault]) => fault.do !== "admin"));
 
 describe("random schedules", () => {
-  it("preserve linearizability and the chain invariants, and the replicas converge", () => {
-    fc.assert(
+  it("preserve linearizability and the chain invariants, and the replicas converge", async () => {
+    await fc.assert(
       fc.property(faults, sync, seeds, (plan, disk, seed) => {
         const cluster = runStore("chain", { ...quiet, faults: plan, sync: disk }, seed);
         expect(cluster.violations).toEqual([]);
@@ -48,9 +48,9 @@ describe("random schedules", () => {
     }
   });
 
-  it("give the same fingerprint when resumed from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", async () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(faults, seeds, where, (plan, seed, at) => {
         const spec = storeSpec("chain", { ...quiet, faults: plan });
         const whole = Cluster.create(spec, String(seed), "off");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   applyToText,
@@ -57,8 +57,8 @@ const edits = fc.array(
 );
 
 describe("Fugue", () => {
-  it("behaves like a plain string with a single writer", () => {
-    fc.assert(
+  it("behaves like a plain string with a single writer", async () => {
+    await fc.assert(
       fc.property(edits, (made) => {
         const writer = new Writer("a");
         let naive = "";
@@ -76,12 +76,12 @@ describe("Fugue", () => {
     );
   });
 
-  it("does not interleave concurrent forward or backward typing at the same position (§2)", () => {
+  it("does not interleave concurrent forward or backward typing at the same position (§2)", async () => {
     const words = fc.array(fc.tuple(fc.integer({ min: 1, max: 6 }), fc.boolean()), {
       minLength: 2,
       maxLength: 4,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(edits, fc.nat(20), words, (made, at, typed) => {
         const start = new Writer("start");
         for (const [position, what] of made) {

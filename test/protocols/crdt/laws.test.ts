@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DATA_TYPES, type DataName } from "../../../src/protocols/multi-leader/data-types.ts";
 import { deliverAll, replicasAfter, stepsOf } from "./replicas.ts";
@@ -10,8 +10,8 @@ describe.each(names)("%s", (data) => {
   const type = DATA_TYPES[data];
   const steps = stepsOf(data);
 
-  it("merges commutatively, associatively and idempotently (§2.2: a join semilattice)", () => {
-    fc.assert(
+  it("merges commutatively, associatively and idempotently (§2.2: a join semilattice)", async () => {
+    await fc.assert(
       fc.property(steps, (taken) => {
         const [a, b, c] = replicasAfter(data, taken).merged;
         expect(type.merge(a, b)).toEqual(type.merge(b, a));
@@ -23,8 +23,8 @@ describe.each(names)("%s", (data) => {
     );
   });
 
-  it("has the same state after every step under state-based and operation-based replication", () => {
-    fc.assert(
+  it("has the same state after every step under state-based and operation-based replication", async () => {
+    await fc.assert(
       fc.property(steps, (taken) => {
         for (let count = 1; count <= taken.length; count++) {
           const replicas = replicasAfter(data, taken.slice(0, count));
@@ -34,8 +34,8 @@ describe.each(names)("%s", (data) => {
     );
   });
 
-  it(`converges for any ${type.isCausal ? "causal order" : "order"} of delivery (§2.3)`, () => {
-    fc.assert(
+  it(`converges for any ${type.isCausal ? "causal order" : "order"} of delivery (§2.3)`, async () => {
+    await fc.assert(
       fc.property(steps, deliveryOrders, deliveryOrders, (taken, one, other) => {
         const { operations, merged } = replicasAfter(data, taken);
         const content = deliverAll(type, operations, one);
@@ -45,8 +45,8 @@ describe.each(names)("%s", (data) => {
     );
   });
 
-  it("does not mutate its inputs", () => {
-    fc.assert(
+  it("does not mutate its inputs", async () => {
+    await fc.assert(
       fc.property(steps, (taken) => {
         const { merged } = replicasAfter(data, taken);
         const before = structuredClone(merged);
@@ -60,8 +60,8 @@ describe.each(names)("%s", (data) => {
 });
 
 describe.each(["lww-register", "or-set", "text"] as const)("%s", (data) => {
-  it("ignores duplicate delivery of an operation", () => {
-    fc.assert(
+  it("ignores duplicate delivery of an operation", async () => {
+    await fc.assert(
       fc.property(stepsOf(data), deliveryOrders, (taken, order) => {
         const type = DATA_TYPES[data];
         const { operations } = replicasAfter(data, taken);

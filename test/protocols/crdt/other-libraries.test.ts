@@ -1,5 +1,5 @@
 import createType from "delta-crdts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LoroDoc } from "loro-crdt";
 import { expect, it } from "vitest";
 import type { Value } from "../../../src/runtime/index.ts";
@@ -22,20 +22,20 @@ interface Other {
   read(): Value;
 }
 
-it("the text CRDT matches Loro, which also implements Fugue", { timeout }, () => {
+it("the text CRDT matches Loro, which also implements Fugue", { timeout }, async () => {
   const property = fc.property(stepsOf("text", NODES), (steps) => {
     const { ours, theirs } = readsAfter("text", steps, (node) => new LoroText(node));
     expect(ours).toEqual(theirs);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
-it("the OR-set matches the add-wins set of delta-crdts", { timeout }, () => {
+it("the OR-set matches the add-wins set of delta-crdts", { timeout }, async () => {
   const property = fc.property(stepsOf("or-set", NODES), (steps) => {
     const { ours, theirs } = readsAfter("or-set", steps, (node) => new DeltaSet(node));
     expect(ours).toEqual(theirs);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
 /** Returns, for each step and both implementations, the value at the replica that the step may have changed. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ClientRequest, Value } from "../../../src/runtime/index.ts";
 import { DATA_TYPES, type DataName, type DataType } from "../../../src/protocols/multi-leader/data-types.ts";
 import { includes } from "../../../src/protocols/timestamps.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { scaledRuns } from "../../thorough.ts";
 import { runManaged } from "./managed-run.ts";
@@ -27,7 +27,7 @@ function faultsOf(names: string[]) {
   });
 }
 
-it("ends with one writable primary, and loses no write in synchronous mode", () => {
+it("ends with one writable primary, and loses no write in synchronous mode", async () => {
   const options = fc.record({
     synchronous: fc.constantFrom(false, true, "strict"),
     failsafe: fc.boolean(),
@@ -43,7 +43,7 @@ it("ends with one writable primary, and loses no write in synchronous mode", () 
     retryTimeout: "2s",
     replicationTimeout: "5s",
   };
-  fc.assert(
+  await fc.assert(
     fc.property(options, faultsOf([...HOSTS, "etcd1"]), fc.nat(), (own, schedule, seed) => {
       const run = runManaged({
         manager: { ...timing, ...own },
@@ -62,7 +62,7 @@ it("ends with one writable primary, and loses no write in synchronous mode", () 
   );
 });
 
-it("ends with one writable primary under any detector, hosts, sync priorities and cleared failure limit", () => {
+it("ends with one writable primary under any detector, hosts, sync priorities and cleared failure limit", async () => {
   const options = fc.record({
     synchronous: fc.boolean(),
     failureDetector: fc.constantFrom("lease", "heartbeat"),
@@ -85,7 +85,7 @@ it("ends with one writable primary under any detector, hosts, sync priorities an
     replicationTimeout: "5s",
   };
   const raft = { heartbeatInterval: "300ms", electionTimeout: "1s..2s", forwarding: { timeout: "7s" } };
-  fc.assert(
+  await fc.assert(
     fc.property(
       options,
       agents,
@@ -114,7 +114,7 @@ it("ends with one writable primary under any detector, hosts, sync priorities an
   );
 });
 
-it("ends with one writable primary if `synchronous` changes, and loses no write unless it is turned off", () => {
+it("ends with one writable primary if `synchronous` changes, and loses no write unless it is turned off", async () => {
   const mode = fc.constantFrom<boolean | string>(false, true, "strict");
   const timing = {
     coordinator: "etcd",
@@ -124,7 +124,7 @@ it("ends with one writable primary if `synchronous` changes, and loses no write 
     replicationTimeout: "5s",
   };
   const modes = fc.array(mode, { minLength: 3, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(mode, modes, faultsOf([...HOSTS, "etcd1"]), fc.nat(), (synchronous, later, faults, seed) => {
       const changes = later.map(
         (to, index) => [10 * index + 5, { reconfigure: "ha", to: { synchronous: to } }] as const,
@@ -146,11 +146,11 @@ it("ends with one writable primary if `synchronous` changes, and loses no write 
   );
 });
 
-it("ends with a writable primary without a coordinator", () => {
+it("ends with a writable primary without a coordinator", async () => {
   const manager = { preset: "repmgr", attempts: 2, attemptInterval: "1s", replicationTimeout: "5s" };
   const services = { db: { disk: { fsyncLatency: "1ms" } } };
   const watchdogs = fc.constantFrom(undefined, "1s", "3s");
-  fc.assert(
+  await fc.assert(
     fc.property(faultsOf(HOSTS), fc.boolean(), watchdogs, fc.nat(), (faults, restart, watchdog, seed) => {
       const run = runManaged({
         manager: { ...manager, restart, watchdog },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   acquire,
@@ -67,8 +67,8 @@ describe("wound-wait", () => {
     ends: fc.boolean(),
   });
 
-  it("never makes an older owner wait for a younger one, and leaks no locks", () => {
-    fc.assert(
+  it("never makes an older owner wait for a younger one, and leaks no locks", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const table = createLockTable();
         for (const { owner, key, mode, ends } of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { toCanonicalJson } from "../../../src/runtime/index.ts";
 import {
@@ -13,8 +13,15 @@ import { contentsOf, runStore } from "../store-cluster.ts";
 
 const deliveryOrders = fc.array(fc.nat(100), { minLength: 1, maxLength: 24 });
 
+function hasCounterexample<Ts extends [unknown, ...unknown[]]>(property: fc.Property<Ts>): Promise<boolean> {
+  return fc.assert(property, { numRuns: 500, seed: 1 }).then(
+    () => false,
+    () => true,
+  );
+}
+
 /** Returns whether a random search finds a merge that is not commutative or not idempotent. */
-function breaksMerge(data: DataName, type: DataType): boolean {
+function breaksMerge(data: DataName, type: DataType): Promise<boolean> {
   const property = fc.property(stepsOf(data), (steps) => {
     const replicas = new Replicas(type);
     for (const step of steps) replicas.take(step);
@@ -24,18 +31,18 @@ function breaksMerge(data: DataName, type: DataType): boolean {
     expect(text(a, b)).toBe(text(b, a));
     expect(text(a, a)).toBe(toCanonicalJson(type.valueOf(a)));
   });
-  return fc.check(property, { numRuns: 500, seed: 1 }).failed;
+  return hasCounterexample(property);
 }
 
 /** Returns whether a random search finds two delivery orders that give different states. */
-function breaksDelivery(data: DataName, type: DataType): boolean {
+function breaksDelivery(data: DataName, type: DataType): Promise<boolean> {
   const property = fc.property(stepsOf(data), deliveryOrders, deliveryOrders, (steps, one, other) => {
     const replicas = new Replicas(type);
     for (const step of steps) replicas.take(step);
     const contents = [one, other].map((order) => deliverAll(type, replicas.operations, order));
     expect(toCanonicalJson(type.valueOf(contents[0]))).toBe(toCanonicalJson(type.valueOf(contents[1])));
   });
-  return fc.check(property, { numRuns: 500, seed: 1 }).failed;
+  return hasCounterexample(property);
 }
 
 const knownBugs: readonly (readonly [DataName, Bug, typeof breaksMerge])[] = [
@@ -51,9 +58,9 @@ const knownBugs: readonly (readonly [DataName, Bug, typeof breaksMerge])[] = [
 describe("known-bad variants", () => {
   it.each(knownBugs)(
     "a %s with %s violates a law that the correct implementation satisfies",
-    (data, bug, breaks) => {
-      expect(breaks(data, dataTypeOf(data, bug))).toBe(true);
-      expect(breaks(data, dataTypeOf(data, "none"))).toBe(false);
+    async (data, bug, breaks) => {
+      expect(await breaks(data, dataTypeOf(data, bug))).toBe(true);
+      expect(await breaks(data, dataTypeOf(data, "none"))).toBe(false);
     },
   );
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { plans } from "../raft/random-faults.ts";
 import type { Cluster } from "../../../src/runtime/index.ts";
@@ -46,8 +46,8 @@ function lostOf(cluster: Cluster, { kind }: Record<string, unknown>): number | n
 }
 
 describe.each(stores)("%s", (data, workload) => {
-  it("converges after any fault schedule and loses no acknowledged update", () => {
-    fc.assert(
+  it("converges after any fault schedule and loses no acknowledged update", async () => {
+    await fc.assert(
       fc.property(plans, choices, fc.nat(1_000_000), (faults, chosen, seed) => {
         const options = { crdt: data, ...chosen };
         const setup = {

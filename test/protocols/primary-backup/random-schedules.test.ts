@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster, type Fault } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
@@ -56,8 +56,8 @@ function expectConverged(cluster: Cluster): void {
 }
 
 describe("random schedules", () => {
-  it("preserve linearizability with fencing and majority acknowledgment", () => {
-    fc.assert(
+  it("preserve linearizability with fencing and majority acknowledgment", async () => {
+    await fc.assert(
       fc.property(faults, safe, sync, seeds, (plan, options, disk, seed) => {
         const cluster = runStore("primary-backup", { ...quiet, faults: plan, options, sync: disk }, seed);
         expect(cluster.violations).toEqual([]);
@@ -70,8 +70,8 @@ describe("random schedules", () => {
     );
   });
 
-  it("violate no invariant in any mode, and replicas converge with automatic failover", () => {
-    fc.assert(
+  it("violate no invariant in any mode, and replicas converge with automatic failover", async () => {
+    await fc.assert(
       fc.property(faults, any, seeds, (plan, options, seed) => {
         const cluster = runStore("primary-backup", { ...quiet, faults: plan, options }, seed);
         expect(cluster.violations).toEqual([]);
@@ -81,9 +81,9 @@ describe("random schedules", () => {
     );
   });
 
-  it("give the same fingerprint when resumed from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", async () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(faults, any, seeds, where, (plan, options, seed, at) => {
         const setup: StoreSetup = { ...quiet, faults: plan, options };
         const spec = storeSpec("primary-backup", setup);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   dottedCopy,
@@ -80,8 +80,8 @@ const valuesOf = (copy: Copy | undefined): number[] =>
   (copy?.versions ?? []).map(({ value }) => value as number).sort((a, b) => a - b);
 
 describe("dotted version vectors (Preguiça et al. 2010)", () => {
-  it("keep exactly the writes that no other write supersedes", () => {
-    fc.assert(
+  it("keep exactly the writes that no other write supersedes", async () => {
+    await fc.assert(
       fc.property(steps, (moves) => {
         const world = play(moves, true);
         for (let at = 0; at < REPLICAS; at++) expect(valuesOf(world.copies[at])).toEqual(maximal(world, at));
@@ -105,8 +105,8 @@ for (const [what, keepSiblings] of [
   ["the last write", false],
 ] as const) {
   describe(`copies that keep ${what}`, () => {
-    it("merge to the same result in any order", () => {
-      fc.assert(
+    it("merge to the same result in any order", async () => {
+      await fc.assert(
         fc.property(steps, (moves) => {
           const [a, b, c] = play(moves, keepSiblings).copies;
           if (a === undefined || b === undefined || c === undefined) return;

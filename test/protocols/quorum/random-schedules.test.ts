@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkLevels, findModel } from "../../../src/checkers/index.ts";
 import { Cluster } from "../../../src/runtime/index.ts";
@@ -63,8 +63,8 @@ function holdings(cluster: Cluster): Map<string, { values: Set<string>; nodes: n
 }
 
 describe("random schedules", () => {
-  it("leave all home replicas of a key identical after faults end", () => {
-    fc.assert(
+  it("leave all home replicas of a key identical after faults end", async () => {
+    await fc.assert(
       fc.property(plans, options, seeds, (faults, chosen, seed) => {
         const cluster = runStore("quorum", { ...base, ...chosen, faults }, seed);
         expect(cluster.violations).toEqual([]);
@@ -77,8 +77,8 @@ describe("random schedules", () => {
     );
   });
 
-  it("keep every acknowledged blind write as a sibling", () => {
-    fc.assert(
+  it("keep every acknowledged blind write as a sibling", async () => {
+    await fc.assert(
       fc.property(plans, seeds, (faults, seed) => {
         const siblings = {
           versions: "vector",
@@ -134,8 +134,8 @@ describe("random schedules", () => {
     const calm = fc.constant([] as const);
     const harm = plans.filter((plan) => !JSON.stringify(plan).includes("duplicate"));
 
-    it("a session observes its earlier writes and reads", () => {
-      fc.assert(
+    it("a session observes its earlier writes and reads", async () => {
+      await fc.assert(
         fc.property(fc.oneof(calm, harm), seeds, (faults, seed) => {
           expect(kept(faults, "token", seed)).toEqual(guarantees);
         }),
@@ -146,9 +146,9 @@ describe("random schedules", () => {
     });
   });
 
-  it("give the same fingerprint when resumed from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", async () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(plans, options, seeds, where, (faults, chosen, seed, at) => {
         const spec = storeSpec("quorum", { ...base, ...chosen, faults });
         const whole = Cluster.create(spec, String(seed), "off");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { fuzzTargetOf } from "../../../src/experiments/index.ts";
@@ -316,7 +316,7 @@ describe("under random ring changes, crashes and partitions", () => {
 
   it.each([[["join", "decommission"]], [["join", "decommission", "join-without-streaming", "remove"]]])(
     "the replicas converge after healing and repair, with %j",
-    (commands) => {
+    async (commands) => {
       const command = fc.tuple(atMs, node, fc.constantFrom(...commands), node).map((args) => admin(...args));
       const changes = fc.array(command, { minLength: 4, maxLength: 12 });
       const repairs = names.map((name, index) => admin(12_000 + 200 * index, name, "repair"));
@@ -342,7 +342,7 @@ describe("under random ring changes, crashes and partitions", () => {
           if (commands.length === 2 && chosen.versions === "physical") expect(staleReads(result)).toBe(0);
         },
       );
-      fc.assert(property, { seed: 1, numRuns: scaledRuns(300), endOnFailure: true });
+      await fc.assert(property, { seed: 1, numRuns: scaledRuns(300), endOnFailure: true });
     },
   );
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Fault } from "../../../src/runtime/index.ts";
 import { MS, SECOND } from "./raft-cluster.ts";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
@@ -41,8 +41,8 @@ function expectTrusted(cluster: Cluster): void {
 }
 
 describe("random schedules", () => {
-  it("preserve all invariants and linearizability", () => {
-    fc.assert(
+  it("preserve all invariants and linearizability", async () => {
+    await fc.assert(
       fc.property(plans, options, sync, seeds, (faults, chosen, disk, seed) => {
         const setup: Setup = { ...quiet, faults, options: chosen, sync: disk };
         expectTrusted(runOf(setup, seed));
@@ -51,8 +51,8 @@ describe("random schedules", () => {
     );
   });
 
-  it("preserve the linearizability of lease reads if there are no clock faults", () => {
-    fc.assert(
+  it("preserve the linearizability of lease reads if there are no clock faults", async () => {
+    await fc.assert(
       fc.property(plansWithoutClockFaults, options, seeds, (faults, chosen, seed) => {
         const setup: Setup = { ...quiet, faults, options: { ...chosen, reads: "lease" } };
         expectTrusted(runOf(setup, seed));
@@ -61,7 +61,7 @@ describe("random schedules", () => {
     );
   });
 
-  it("preserve safety and liveness with membership changes, snapshots and forwarding", () => {
+  it("preserve safety and liveness with membership changes, snapshots and forwarding", async () => {
     const extensions = fc.record({
       membership: fc.constantFrom("single-server" as const, "joint" as const),
       initialVoters: fc.integer({ min: 1, max: 5 }),
@@ -72,7 +72,7 @@ describe("random schedules", () => {
       reads: fc.constantFrom("read-index" as const, "log" as const, "lease" as const),
     });
     const faults = fc.tuple(plansWithoutClockFaults, membershipPlans).map((both) => both.flat());
-    fc.assert(
+    await fc.assert(
       fc.property(faults, options, extensions, sync, seeds, (plan, chosen, more, disk, seed) => {
         const setup: Setup = { ...quiet, faults: plan, options: { ...chosen, ...more }, sync: disk };
         const cluster = runOf(setup, seed);
@@ -89,9 +89,9 @@ describe("random schedules", () => {
     );
   }, 200_000);
 
-  it("give the same fingerprint when resumed from any checkpoint", () => {
+  it("give the same fingerprint when resumed from any checkpoint", async () => {
     const where = fc.double({ min: 0, max: 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(plans, options, seeds, where, (faults, chosen, seed, at) => {
         const spec = specOf({ ...quiet, faults, options: chosen });
         const whole = Cluster.create(spec, String(seed), "off");

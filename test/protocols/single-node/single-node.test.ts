@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { plansWithoutClockFaults } from "../raft/random-faults.ts";
 import { checkHistory, contentsOf, MS, operationsOf, runStore, SECOND } from "../store-cluster.ts";
@@ -52,7 +52,7 @@ describe("single node", () => {
     expect(contentsOf(cluster).get("n1")).toEqual({ x: 1 });
   });
 
-  it("is linearizable under random faults", () => {
+  it("is linearizable under random faults", async () => {
     const workload = {
       clients: 3,
       thinkTime: "exponential(30ms)",
@@ -60,7 +60,7 @@ describe("single node", () => {
       until: "3.5s",
       policy: { preset: "failover", timeout: "200ms" },
     };
-    fc.assert(
+    await fc.assert(
       fc.property(plansWithoutClockFaults, fc.nat(1_000_000), (faults, seed) => {
         const cluster = runStore("single-node", { nodes: 3, workload, faults, untilUs: 5 * SECOND }, seed);
         expect(checkHistory(cluster).verdict).toBe("valid");

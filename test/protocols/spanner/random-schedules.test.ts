@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Run } from "../../../src/scenario/index.ts";
 import { runOf } from "./spanner-run.ts";
@@ -48,8 +48,8 @@ function verdictOf(run: Run, level: string): string {
 }
 
 describe("under random faults", () => {
-  it("histories are strictly serializable if clocks stay within their bound", () => {
-    fc.assert(
+  it("histories are strictly serializable if clocks stay within their bound", async () => {
+    await fc.assert(
       fc.property(workload, network, nemesis, clocks, fc.nat(1000), (clients, links, trouble, off, seed) => {
         const more = { network: links, nemesis: trouble, checks: ["strict-serializable", "spanner/*"] };
         const run = runOf({ options, clocks: off, workload: clients, more }, String(seed));
@@ -60,8 +60,8 @@ describe("under random faults", () => {
     );
   });
 
-  it("histories without commit wait still follow timestamp order, which can differ from session order", () => {
-    fc.assert(
+  it("histories without commit wait still follow timestamp order, which can differ from session order", async () => {
+    await fc.assert(
       fc.property(workload, network, nemesis, clocks, fc.nat(1000), (clients, links, trouble, off, seed) => {
         const more = { network: links, nemesis: trouble, checks: ["repeatable-read", "spanner/*"] };
         const hasty = { ...options, commitWait: false };

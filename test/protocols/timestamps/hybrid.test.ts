@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   compareHybrid,
@@ -53,8 +53,8 @@ function hybridStamps({ execution, physicalUs }: Timed): HybridStamp[] {
 }
 
 describe("hybrid logical clocks", () => {
-  it("respect happens-before (Theorem 1)", () => {
-    fc.assert(
+  it("respect happens-before (Theorem 1)", async () => {
+    await fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         const stamps = hybridStamps(timed);
         forEachOrderedPair(timed.execution, (a, b) => {
@@ -64,8 +64,8 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("are never behind the physical clock, and at most epsilon ahead of it (Theorem 2, Corollary 1)", () => {
-    fc.assert(
+  it("are never behind the physical clock, and at most epsilon ahead of it (Theorem 2, Corollary 1)", async () => {
+    await fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         hybridStamps(timed).forEach(({ l }, event) => {
           const ahead = l - timed.physicalUs[event]!;
@@ -76,8 +76,8 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("set l to the greatest physical time in the causal past (Theorem 3)", () => {
-    fc.assert(
+  it("set l to the greatest physical time in the causal past (Theorem 3)", async () => {
+    await fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         const before = happensBefore(timed.execution);
         hybridStamps(timed).forEach(({ l }, event) => {
@@ -88,8 +88,8 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("bound c by the number of events in the causal past with the same l (Corollary 2)", () => {
-    fc.assert(
+  it("bound c by the number of events in the causal past with the same l (Corollary 2)", async () => {
+    await fc.assert(
       fc.property(timedExecutions(0), (timed) => {
         const before = happensBefore(timed.execution);
         const stamps = hybridStamps(timed);
@@ -101,8 +101,8 @@ describe("hybrid logical clocks", () => {
     );
   });
 
-  it("bound c by N · (epsilon + 1) if clocks advance between events (Corollary 3)", () => {
-    fc.assert(
+  it("bound c by N · (epsilon + 1) if clocks advance between events (Corollary 3)", async () => {
+    await fc.assert(
       fc.property(timedExecutions(1), (timed) => {
         const most = timed.execution.nodes * (timed.epsilonUs + 1);
         for (const { c } of hybridStamps(timed)) expect(c).toBeLessThanOrEqual(most);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   compareLamport,
@@ -16,8 +16,8 @@ function lamportStamps(execution: Execution): LamportStamp[] {
 }
 
 describe("Lamport's logical clocks", () => {
-  it("satisfy the clock condition: an event that happens before another has a smaller timestamp", () => {
-    fc.assert(
+  it("satisfy the clock condition: an event that happens before another has a smaller timestamp", async () => {
+    await fc.assert(
       fc.property(executions, (execution) => {
         const stamps = lamportStamps(execution);
         forEachOrderedPair(execution, (a, b) => {
@@ -27,8 +27,8 @@ describe("Lamport's logical clocks", () => {
     );
   });
 
-  it("totally order events by counter and node", () => {
-    fc.assert(
+  it("totally order events by counter and node", async () => {
+    await fc.assert(
       fc.property(executions, (execution) => {
         const stamps = lamportStamps(execution);
         const sorted = stamps.toSorted(compareLamport);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** An event of an execution. Events are listed in an order consistent with causality. */
 export interface ExecutionEvent {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { hasPassed, isAhead, trueTimeNow } from "../../../src/protocols/timestamps.ts";
 
@@ -9,8 +9,8 @@ const times = fc.record({
   askedUs: fc.integer({ min: 0, max: 10_000 }),
 });
 
-it("reports that a time has passed or has not arrived only if that is true (§3)", () => {
-  fc.assert(
+it("reports that a time has passed or has not arrived only if that is true (§3)", async () => {
+  await fc.assert(
     fc.property(times, ({ trueUs, uncertaintyUs, share, askedUs }) => {
       const now = trueTimeNow(trueUs + share * uncertaintyUs, uncertaintyUs);
       expect(now.earliest).toBeLessThanOrEqual(trueUs);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   compareVector,
@@ -24,8 +24,8 @@ function vectorStamps(execution: Execution): VectorClock[] {
 }
 
 describe("vector clocks", () => {
-  it("capture happens-before and concurrency exactly", () => {
-    fc.assert(
+  it("capture happens-before and concurrency exactly", async () => {
+    await fc.assert(
       fc.property(executions, (execution) => {
         const stamps = vectorStamps(execution);
         const before = happensBefore(execution);
@@ -40,8 +40,8 @@ describe("vector clocks", () => {
     );
   });
 
-  it("count the events of each node in the causal past", () => {
-    fc.assert(
+  it("count the events of each node in the causal past", async () => {
+    await fc.assert(
       fc.property(executions, (execution) => {
         const before = happensBefore(execution);
         vectorStamps(execution).forEach((stamp, event) => {
@@ -56,8 +56,8 @@ describe("vector clocks", () => {
     );
   });
 
-  it("merge to the least upper bound", () => {
-    fc.assert(
+  it("merge to the least upper bound", async () => {
+    await fc.assert(
       fc.property(clocks, clocks, clocks, (a, b, c) => {
         const both = merge(a, b);
         expect(includes(both, a) && includes(both, b)).toBe(true);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Run } from "../../../src/scenario/index.ts";
 import { runOf } from "./transactional-run.ts";
@@ -58,9 +58,9 @@ function verdictOf(run: Run, level: string): string {
 describe.each(levels)("%s", (isolation) => {
   const level = promised[isolation] ?? isolation;
 
-  it("holds despite crashes and lost or duplicated messages", () => {
+  it("holds despite crashes and lost or duplicated messages", async () => {
     const style = fc.constantFrom(...stylesUnder(isolation));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ ...workload, style }), more, fc.nat(1000), (clients, trouble, seed) => {
         const checks = [level, "transactional/*"];
         const options = { isolation, operationTime: "exponential(2ms)" };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatInputError, type InputError, type Result } from "../../../src/base/index.ts";
 import {
@@ -239,7 +239,7 @@ describe("an edited fault", () => {
 });
 
 describe("a corrupted scenario", () => {
-  it("is edited or rejected, but never causes an exception", () => {
+  it("is edited or rejected, but never causes an exception", async () => {
     let count = 0;
     const spoil = fc.record({
       layout: fc.constantFrom(
@@ -267,19 +267,19 @@ describe("a corrupted scenario", () => {
       ];
       count += edits.filter(({ ok }) => ok).length;
     });
-    fc.assert(property, { numRuns: scaledRuns(700), seed: 3 });
+    await fc.assert(property, { numRuns: scaledRuns(700), seed: 3 });
     expect(count).toBeGreaterThan(scaledRuns(300));
   });
 });
 
 describe("formatFlowYaml", () => {
-  it("round-trips any JSON value on one line", () => {
+  it("round-trips any JSON value on one line", async () => {
     const property = fc.property(fc.jsonValue(), (value) => {
       const text = `[{ at: 1s, key: ${formatFlowYaml(value)} }, 1]`;
       expect(readYaml(text, "f")).toMatchObject({ ok: true, value: { data: [{ at: "1s", key: value }, 1] } });
       expect(text).not.toContain("\n");
     });
-    fc.assert(property, { numRuns: scaledRuns(300), seed: 5 });
+    await fc.assert(property, { numRuns: scaledRuns(300), seed: 5 });
     expect(formatFlowYaml({ cut: ["n1", "n2"], for: "2s", at: "1ms, 2ms", "a b": {} })).toBe(
       '{ cut: [n1, n2], for: 2s, at: "1ms, 2ms", a b: {} }',
     );

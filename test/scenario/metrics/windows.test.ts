@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LATENCY_COMPONENT } from "../../../src/rpc/index.ts";
 import { createRun, allMetrics } from "../../../src/scenario/index.ts";
@@ -69,7 +69,7 @@ const COUNTS = allMetrics()
   );
 
 describe("in any time span", () => {
-  it("the latency components sum to the mean latency", () => {
+  it("the latency components sum to the mean latency", async () => {
     const property = fc.property(setups, spans, (setup, within) => {
       const names = within.flatMap((span) => ["latency mean", ...PARTS].map((name) => `${name} ${span}`));
       const found = measure(setup, names);
@@ -80,10 +80,10 @@ describe("in any time span", () => {
         expect(parts.reduce((sum, ms) => sum + ms, 0)).toBeCloseTo(mean ?? 0, 6);
       }
     });
-    fc.assert(property, { numRuns: scaledRuns(500) });
+    await fc.assert(property, { numRuns: scaledRuns(500) });
   });
 
-  it("counts are nonnegative, and those of adjacent spans sum to the total", () => {
+  it("counts are nonnegative, and those of adjacent spans sum to the total", async () => {
     const property = fc.property(setups, spans, (setup, within) => {
       const found = measure(
         setup,
@@ -95,7 +95,7 @@ describe("in any time span", () => {
         expect(counts[0]! + counts[1]! + counts[2]!, name).toBe(found[name] ?? 0);
       }
     });
-    fc.assert(property, { numRuns: scaledRuns(500) });
+    await fc.assert(property, { numRuns: scaledRuns(500) });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/runtime/index.ts";
 import { formatRecovery } from "../../../src/metrics/index.ts";
@@ -51,26 +51,29 @@ function verdict(system: string, [faults, rate = "30/s"]: Spelling, earlier = ""
   return verdictOf(system, clients, [earlier, faults].filter(Boolean).join(", "), 50);
 }
 
-it.each(Object.keys(spellings(0, 0, "")))("gives the same verdict for every way to write a %s", (kind) => {
-  const seconds = (min: number, max: number) => fc.integer({ min, max });
-  fc.assert(
-    fc.property(
-      fc.constantFrom(...SYSTEMS),
-      seconds(8, 14),
-      seconds(2, 12),
-      seconds(0, 3),
-      (system, from, length, pause) => {
-        const server = system.includes("w:") ? "w" : "s";
-        const earlier = pause === 0 ? "" : `{ at: 4s, pause: ${server}, for: ${pause}s }`;
-        const [first, ...others] = spellings(from, from + length, server)[kind]!.map((one) =>
-          verdict(system, one, earlier),
-        );
-        for (const other of others) expect(other).toBe(first);
-      },
-    ),
-    { numRuns: 2, seed: 1 },
-  );
-});
+it.each(Object.keys(spellings(0, 0, "")))(
+  "gives the same verdict for every way to write a %s",
+  async (kind) => {
+    const seconds = (min: number, max: number) => fc.integer({ min, max });
+    await fc.assert(
+      fc.property(
+        fc.constantFrom(...SYSTEMS),
+        seconds(8, 14),
+        seconds(2, 12),
+        seconds(0, 3),
+        (system, from, length, pause) => {
+          const server = system.includes("w:") ? "w" : "s";
+          const earlier = pause === 0 ? "" : `{ at: 4s, pause: ${server}, for: ${pause}s }`;
+          const [first, ...others] = spellings(from, from + length, server)[kind]!.map((one) =>
+            verdict(system, one, earlier),
+          );
+          for (const other of others) expect(other).toBe(first);
+        },
+      ),
+      { numRuns: 2, seed: 1 },
+    );
+  },
+);
 
 it.each(SYSTEMS)(
   "measures from the rollback of a change as it does from the end of a slowdown: %s",

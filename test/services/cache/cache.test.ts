@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { CacheState } from "../../../src/services/cache/state.ts";
 import { createRun } from "../../../src/scenario/index.ts";
@@ -133,8 +133,8 @@ describe("a cache in front of a store", () => {
     expect(fetches("writePolicy: write-around")).toEqual([1, 2]);
   });
 
-  it("preserves linearizability under variable latency with leases or write-behind", () => {
-    const seeds = fc.assert(
+  it("preserves linearizability under variable latency with leases or write-behind", async () => {
+    await fc.assert(
       fc.property(
         fc.nat(1_000_000),
         fc.constantFrom("invalidate", "write-through", "write-behind"),
@@ -157,7 +157,6 @@ run: { until: 3s }
       ),
       { numRuns: scaledRuns(30) },
     );
-    expect(seeds).toBeUndefined();
   });
 
   it("loses unflushed writes in a crash with write-behind", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, test } from "vitest";
 import { clone } from "../../../src/base/index.ts";
 import {
@@ -29,8 +29,8 @@ function resultsOf(cache: ReturnType<typeof createReplacement<number>>, list: St
   );
 }
 
-test.each(Object.entries(naiveEvictionPolicies))("%s matches its naive model", (name, create) => {
-  fc.assert(
+test.each(Object.entries(naiveEvictionPolicies))("%s matches its naive model", async (name, create) => {
+  await fc.assert(
     fc.property(steps, rooms, (list, entries) => {
       const plain = create(entries);
       const expected = list.map(({ key, forget }) => (forget ? plain.forget(key) : plain.request(key)));
@@ -40,8 +40,8 @@ test.each(Object.entries(naiveEvictionPolicies))("%s matches its naive model", (
 });
 
 describe.each(POLICY_NAMES)("%s", (policy) => {
-  it("evicts nothing if all keys fit", () => {
-    fc.assert(
+  it("evicts nothing if all keys fit", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(9), { maxLength: 100, size: "max" }), (keys) => {
         const hits = countHits(createReplacement<number>(policy, 10), keys, createEvictionEnvironment());
         expect(hits).toBe(keys.length - new Set(keys).size);
@@ -50,8 +50,8 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
     );
   });
 
-  it("reports each evicted key and never exceeds its capacity", () => {
-    fc.assert(
+  it("reports each evicted key and never exceeds its capacity", async () => {
+    await fc.assert(
       fc.property(steps, rooms, (list, entries) => {
         const cache = createReplacement<number>(policy, entries);
         const stored = new Set<number>();
@@ -68,8 +68,8 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
     );
   });
 
-  it("behaves identically after being cloned, with string keys", () => {
-    fc.assert(
+  it("behaves identically after being cloned, with string keys", async () => {
+    await fc.assert(
       fc.property(steps, steps, rooms, (before, after, entries) => {
         const asText = (list: Steps): Steps => list.map((one) => ({ ...one, key: `k${one.key}` as never }));
         const cache = createReplacement<number>(policy, entries);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { hashText } from "../../../src/base/index.ts";
 import { HashRing } from "../../../src/services/load-balancer/hash-ring.ts";
@@ -30,12 +30,12 @@ const member = fc.option(
   { nil: undefined },
 );
 
-it("answers every query as a scan does, after any updates", () => {
+it("answers every query as a scan does, after any updates", async () => {
   const initial = fc.uniqueArray(fc.tuple(fc.nat(20), member), {
     minLength: 1,
     selector: ([index]) => index,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(initial, fc.array(fc.tuple(fc.nat(20), member)), (entries, updates) => {
       const model = new Map<number, Member | undefined>(entries);
       const backends = Array.from(model.keys()).sort((a, b) => a - b);
@@ -63,7 +63,7 @@ it("answers every query as a scan does, after any updates", () => {
   );
 });
 
-it("finds the same owner on a hash ring as a scan does, with few or many members", () => {
+it("finds the same owner on a hash ring as a scan does, with few or many members", async () => {
   const names = Array.from({ length: 30 }, (_, index) => `s${index}`);
   const ring = new HashRing(names);
   const points = names
@@ -76,7 +76,7 @@ it("finds the same owner on a hash ring as a scan does, with few or many members
     fc.constant(2 ** 32 - 1),
     fc.constantFrom(...points.map(([at]) => at)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(...[5, 30].map((maxLength) => fc.uniqueArray(fc.nat(29), { minLength: 1, maxLength }))),
       point,

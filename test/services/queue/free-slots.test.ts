@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { resume } from "../../../src/services/queue/consumers.ts";
 import {
@@ -23,9 +23,9 @@ function stateOf(count: number, prefetch: number): QueueState {
   } as unknown as QueueState;
 }
 
-it("uses slots in the same order as a list with one entry per slot", () => {
+it("uses slots in the same order as a list with one entry per slot", async () => {
   const step = fc.tuple(fc.constantFrom("take", "release", "suspend", "resume"), fc.nat(2));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 4 }), fc.array(step, { size: "large" }), (prefetch, steps) => {
       const state = stateOf(3, prefetch);
       const list = Array.from({ length: prefetch }, () => [0, 1, 2]).flat();

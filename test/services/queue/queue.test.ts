@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { toCanonicalJson } from "../../../src/history/index.ts";
 import { createRun, warningsOf, type Run } from "../../../src/scenario/index.ts";
@@ -231,8 +231,8 @@ checks: [at-least-once, at-most-once]
     return run.result().checks.map(({ verdict, why }) => `${verdict} ${why}`);
   };
 
-  it("loses no acknowledged message with at-least-once delivery", () => {
-    fc.assert(
+  it("loses no acknowledged message with at-least-once delivery", async () => {
+    await fc.assert(
       fc.property(fc.nat(1_000_000), (seed) => {
         expect(play(seed, "at-least-once")[0]).toMatch(/^valid/);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { measureNode } from "../../../src/runtime/index.ts";
 import type { QueueState } from "../../../src/services/queue/state.ts";
@@ -63,7 +63,7 @@ run: { until: 10s }`,
   );
 });
 
-it("measures the same backlog as a scan of all messages, for any combination of options", () => {
+it("measures the same backlog as a scan of all messages, for any combination of options", async () => {
   const options = fc.subarray([
     "orderByKey: true",
     "deliveryDelay: 300ms",
@@ -75,7 +75,7 @@ it("measures the same backlog as a scan of all messages, for any combination of 
     "maxLength: 6, overflow: drop-oldest",
   ]);
   const faults = fc.constantFrom("", "{ at: 1s, crash: q, for: 100ms }", "{ at: 1s, pause: w, for: 500ms }");
-  fc.assert(
+  await fc.assert(
     fc.property(options, faults, fc.integer({ min: 1200, max: 2500 }), (chosen, fault, untilMs) => {
       const { cluster } = runOf(
         `q: { ${["program: queue, consumer: w, visibilityTimeout: 100ms", ...chosen].join(", ")} }\nw: { replicas: 2, serviceTime: 10ms..150ms }`,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { assignors } from "../../../src/services/index.ts";
 
@@ -116,8 +116,8 @@ const idsOf = (some: readonly string[][]) => some.map((own, index) => ({ id: `C$
 describe("assignor properties", () => {
   it.each(Object.entries(assignors))(
     "%s assigns each partition to exactly one subscribed member",
-    (_, assign) => {
-      fc.assert(
+    async (_, assign) => {
+      await fc.assert(
         fc.property(topics, subscriptions, (sizes, some) => {
           const all = new Map(sizes.map((size, index) => [`t${index}`, size]));
           const assigned = [...assign(all, idsOf(some))].flatMap(([id, ones]) =>
@@ -133,8 +133,8 @@ describe("assignor properties", () => {
     },
   );
 
-  it("sticky is balanced regardless of the previous assignment", () => {
-    fc.assert(
+  it("sticky is balanced regardless of the previous assignment", async () => {
+    await fc.assert(
       fc.property(topics, subscriptions, subscriptions, (sizes, old, some) => {
         const all = new Map(sizes.map((size, index) => [`t${index}`, size]));
         const next = assignors.sticky(all, idsOf(some), assignors.sticky(all, idsOf(old)));
@@ -143,8 +143,8 @@ describe("assignor properties", () => {
     );
   });
 
-  it("sticky moves the minimum number of partitions if all subscriptions are equal", () => {
-    fc.assert(
+  it("sticky moves the minimum number of partitions if all subscriptions are equal", async () => {
+    await fc.assert(
       fc.property(topics, subscriptions, fc.integer({ min: 1, max: 6 }), (sizes, old, count) => {
         const all = new Map(sizes.map((size, index) => [`t${index}`, size]));
         const first = assignors.sticky(all, idsOf(old));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import type { Value } from "../../../src/runtime/index.ts";
@@ -64,8 +64,8 @@ bank: { nodes: 1, program: single-node }`,
 }
 
 describe("under random faults of the consumers and the stream", () => {
-  it("loses no message with commit: after, and preserves the order of first effects per key", () => {
-    fc.assert(
+  it("loses no message with commit: after, and preserves the order of first effects per key", async () => {
+    await fc.assert(
       fc.property(faults, settings, after, fc.boolean(), (plan, options, commit, hasConnections) => {
         const { effects, run } = effectsOf(commit, options, plan, hasConnections);
         const { logs } = run.cluster.nodes[0]!.state as StreamState;
@@ -93,9 +93,9 @@ describe("under random faults of the consumers and the stream", () => {
     );
   });
 
-  it.each(["before", "after"])("conserves messages with `commit: %s` and a replay", (commit) => {
+  it.each(["before", "after"])("conserves messages with `commit: %s` and a replay", async (commit) => {
     const replayAt = fc.integer({ min: 1_000, max: 8_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(faults, settings, fc.boolean(), replayAt, (plan, options, hasConnections, at) => {
         const { effects, run } = effectsOf(commit, options, plan, hasConnections, at);
         const node = run.cluster.nodes[0]!;
@@ -113,8 +113,8 @@ describe("under random faults of the consumers and the stream", () => {
     );
   });
 
-  it("duplicates no message with commit: before", () => {
-    fc.assert(
+  it("duplicates no message with commit: before", async () => {
+    await fc.assert(
       fc.property(faults, settings, fc.boolean(), (plan, options, hasConnections) => {
         const { effects } = effectsOf("before", options, plan, hasConnections);
         const values = effects.map(([, value]) => value);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatInputError, valuesOf } from "../../../src/base/index.ts";
 import { checkDeterminism, createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";
@@ -393,7 +393,7 @@ describe("under random faults", () => {
     expect(Object.values(run.result().metrics)).toEqual([0, 0, 0]);
   }
 
-  it("a durable stream loses nothing", () => {
+  it("a durable stream loses nothing", async () => {
     const replication = fc.record({
       minInSyncReplicas: fc.constantFrom(1, 2),
       eligibleLeaderReplicas: fc.boolean(),
@@ -407,7 +407,7 @@ describe("under random faults", () => {
     const faults = fc
       .tuple(faultsOf(["crash", "pause", "isolate", "partition", "disk-stall"], NODES, 10), changes)
       .map((lists) => lists.flat());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ ...common, replication, faults }), (setup) =>
         expectNoLoss(runOf({ ...setup, producer, stream: { partitions: 2, durable: true } })),
       ),
@@ -415,13 +415,13 @@ describe("under random faults", () => {
     );
   });
 
-  it("eligible leader replicas tolerate one crash that loses data (KIP-966)", () => {
+  it("eligible leader replicas tolerate one crash that loses data (KIP-966)", async () => {
     const faults = fc
       .tuple(faultsOf(["pause", "isolate", "partition"], NODES, 10), faultsOf(["crash"], [B1, B2, B3], 1))
       .map((lists) => lists.flat());
     const replication = { minInSyncReplicas: 2, eligibleLeaderReplicas: true };
     const stream = { partitions: 3, disk: { flushInterval: "30s" } };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ ...common, faults }), (setup) =>
         expectNoLoss(runOf({ ...setup, producer, replication, stream })),
       ),
@@ -429,7 +429,7 @@ describe("under random faults", () => {
     );
   });
 
-  it("replicas converge whatever they lose, and every undelivered message is counted", () => {
+  it("replicas converge whatever they lose, and every undelivered message is counted", async () => {
     const replication = fc.record({
       acks: fc.constantFrom(1, "all"),
       minInSyncReplicas: fc.constantFrom(1, 2),
@@ -443,7 +443,7 @@ describe("under random faults", () => {
       maxPollRecords: fc.constantFrom(1, 4),
       commitInterval: fc.constantFrom("0s", "1s"),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ ...common, replication, faults, group }), (setup) => {
         const run = runOf({ ...setup, faults: [...setup.faults, slowConsumer], producer, stream });
         expect(verdictOf(run, "stream-broker/log-matching")).toBe("valid");

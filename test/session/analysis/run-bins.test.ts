@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { binOf, RunBins, timeBins } from "../../../src/session/analysis/run-bins.ts";
 import { isolatedBins } from "../../../src/ui/views/charts/kit/isolated-bins.ts";
@@ -41,8 +41,8 @@ const steps = fc.array(
   { maxLength: 40 },
 );
 
-test("counts messages as sent, dropped and in flight in the correct bins", () => {
-  fc.assert(
+test("counts messages as sent, dropped and in flight in the correct bins", async () => {
+  await fc.assert(
     fc.property(steps, fc.nat(40), (run, cut) => {
       let timeUs = 0;
       const records = run.map(({ gapUs, back, kind, tag }, index): TestRecord => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { isRunFile, readRunFile } from "../../../src/session/exports/index.ts";
 import type { SavedRun } from "../../../src/session/index.ts";
@@ -42,8 +42,8 @@ describe("a run file", () => {
     expect(problems.slice(19)).toEqual([expect.stringContaining("error 20 of 30")]);
   });
 
-  it("round-trips arbitrary text", () => {
-    fc.assert(
+  it("round-trips arbitrary text", async () => {
+    await fc.assert(
       fc.property(savedRun, (saved) => {
         const text = write(saved);
         expect(isRunFile(text)).toBe(true);
@@ -106,9 +106,9 @@ describe("a run file", () => {
     expect(problemsOf(spoilt(change))[0]).toMatch(description);
   });
 
-  it("never causes an exception when truncated or corrupted", () => {
+  it("never causes an exception when truncated or corrupted", async () => {
     const text = write(sample);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(text.trimEnd().length - 1), fc.string({ maxLength: 3 }), (at, instead) => {
         expect(readRunFile(text.slice(0, at), "a").ok).toBe(false);
         const read = readRunFile(text.slice(0, at) + instead + text.slice(at + 1), "a");

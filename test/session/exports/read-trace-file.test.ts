@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { readHistory, writeJsonLines } from "../../../src/history/index.ts";
@@ -20,8 +20,8 @@ function problemOf(text: string, file = "a.json"): string {
 }
 
 describe("a trace exported by Lightcone", () => {
-  it.each(CARRIERS)("embeds a saved run that round-trips arbitrary text: %s", (format) => {
-    fc.assert(
+  it.each(CARRIERS)("embeds a saved run that round-trips arbitrary text: %s", async (format) => {
+    await fc.assert(
       fc.property(savedRun, (saved) => {
         const text = exportText(format, { ...facts, saved });
         expect(readTraceFile(text, "trace")).toEqual({ ok: true, value: saved });
@@ -73,9 +73,9 @@ describe("a trace exported by Lightcone", () => {
     expect(isTraceTruncated(JSON.stringify({ title: 'a "{" b' }))).toBe(false);
   });
 
-  it.each(CARRIERS)("never causes an exception when truncated or corrupted: %s", (format) => {
+  it.each(CARRIERS)("never causes an exception when truncated or corrupted: %s", async (format) => {
     const text = exportText(format, facts).slice(0, 4_000);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(text.length), fc.string({ maxLength: 3 }), (at, instead) => {
         expect(() => readTraceFile(text.slice(0, at), "a")).not.toThrow();
         expect(() => readTraceFile(text.slice(0, at) + instead + text.slice(at + 1), "a")).not.toThrow();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { validateSeed } from "../../../src/base/index.ts";
 import type { Change, SavedRun } from "../../../src/session/index.ts";
 import { anyText } from "../../any-text.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../../../src/kernel/index.ts";
@@ -54,8 +54,8 @@ function pasts(trace: Trace): Set<number>[] {
 }
 
 describe("vector clocks", () => {
-  it("count each process's events in the causal past, matching a naive traversal", () => {
-    fc.assert(
+  it("count each process's events in the causal past, matching a naive traversal", async () => {
+    await fc.assert(
       fc.property(fc.array(happened, { maxLength: 60 }), (list) => {
         const trace = traceOf(list);
         const clocks = new VectorClocks(trace, NODES);

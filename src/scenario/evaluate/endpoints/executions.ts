@@ -1,5 +1,4 @@
 /** Determines how often a step of a saga took effect, from the spans of the systems that it called. */
-import { groupBy } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { endOrderOf, hasSucceeded, isInternal, type Traces } from "./traces.ts";
@@ -126,7 +125,7 @@ function findOmittedSystem(
 }
 
 function findUnbalanced(done: readonly Effect[], undone: readonly Effect[]): string | undefined {
-  const [added, removed] = [done, undone].map((effects) => groupBy(effects, ({ account }) => account));
+  const [added, removed] = [done, undone].map((effects) => Map.groupBy(effects, ({ account }) => account));
   return Array.from(added!).find(([account, own]) => {
     const both = [...own, ...(removed!.get(account) ?? [])];
     return both.length > own.length && both.every(({ amount }) => amount !== undefined) && !cancelOut(both);
@@ -136,7 +135,7 @@ function findUnbalanced(done: readonly Effect[], undone: readonly Effect[]): str
 /** Returns whether the updates of a step and of its compensation leave every key unchanged. */
 function cancelOut(effects: readonly Effect[]): boolean {
   const updates = effects.filter(({ amount }) => amount !== undefined);
-  return Array.from(groupBy(updates, ({ account }) => account).values()).every(
+  return Array.from(Map.groupBy(updates, ({ account }) => account).values()).every(
     (same) => same.reduce((sum, { amount }) => sum + amount!, 0) === 0,
   );
 }
@@ -156,7 +155,7 @@ function findUnrestored(done: readonly Effect[], undone: readonly Effect[]): str
 }
 
 function countRepetitions(effects: readonly Effect[]): number {
-  return Array.from(groupBy(effects, ({ identity }) => identity).values()).reduce(
+  return Array.from(Map.groupBy(effects, ({ identity }) => identity).values()).reduce(
     (max, same) => Math.max(max, same[0]!.isIdempotent ? 1 : same.length),
     0,
   );

@@ -5,7 +5,7 @@
  * see the holders in order (Kleppmann, "How to do distributed locking", 2016). For a fenced lease, this module checks that
  * order instead.
  */
-import { formatInstant, groupBy, pluralize } from "../../../base/index.ts";
+import { formatInstant, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import { endOrderOf, isInternal, type Outcome, type Traces } from "./traces.ts";
 
@@ -71,7 +71,7 @@ function findOverlaps(traces: Traces, holds: readonly Span[]): (readonly [earlie
   const overlaps: (readonly [Span, Span])[] = [];
   // Track the latest-ending critical section separately for fenced and unfenced holders, so that a fenced overlap
   // cannot hide an unfenced one.
-  for (const own of groupBy(holds, (hold) => traces.resourceOf(hold)).values()) {
+  for (const own of Map.groupBy(holds, (hold) => traces.resourceOf(hold)).values()) {
     const longest: (Span | undefined)[] = [undefined, undefined];
     for (const hold of own) {
       const earlier = longest.find((one) => one !== undefined && endOrderOf(one) > hold.startOrder);

@@ -3,7 +3,7 @@
  * takes effect is then compensated once.
  */
 import { formatSite } from "../../topology/endpoints.ts";
-import { formatInstant, groupBy, groupDigits, pluralize } from "../../../base/index.ts";
+import { formatInstant, groupDigits, pluralize } from "../../../base/index.ts";
 import type { Span } from "../../../runtime/index.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { executionsOf, type StepExecutions } from "./executions.ts";
@@ -219,9 +219,9 @@ function describeDoubt(traces: Traces, step: StepResult): string | undefined {
 function orchestratedInstances(traces: Traces): Instance[] {
   const keyOf = (run: Span): string =>
     `${traces.systemOf(run)} ${run.attributes!["saga"]} ${run.attributes!["instance"]}`;
-  return Array.from(groupBy(traces.named("saga"), keyOf).values(), (runs) => {
+  return Array.from(Map.groupBy(traces.named("saga"), keyOf).values(), (runs) => {
     const start = runs[0]!;
-    const byPosition = groupBy(
+    const byPosition = Map.groupBy(
       runs.flatMap((run) => traces.childrenOf(run)),
       ({ attributes }) => attributes?.["position"],
     );
@@ -247,12 +247,12 @@ function orchestratedInstances(traces: Traces): Instance[] {
 function choreographedInstances(traces: Traces, features: EndpointFeatures): Instance[] {
   const spans = [...traces.named("saga-step"), ...traces.named("saga-compensation")];
   const keyOf = ({ attributes }: Span): string => `${attributes!["saga"]} ${attributes!["instance"]}`;
-  return Array.from(groupBy(spans, keyOf).values())
+  return Array.from(Map.groupBy(spans, keyOf).values())
     .flatMap((ofOperation) => splitByStart(traces, ofOperation))
     .map((own) => {
       const start = own[0]!;
       const saga = String(start.attributes!["saga"]);
-      const bySystem = groupBy(own, (span) => traces.systemOf(span));
+      const bySystem = Map.groupBy(own, (span) => traces.systemOf(span));
       const participants = features.participantsOf(saga);
       const first = participants.get(traces.systemOf(start))?.find(({ path }) => path === pathOf(start));
       const steps = Array.from(participants).flatMap(([system, sites]): StepAttempts[] => {
@@ -290,7 +290,7 @@ function pathOf({ attributes }: Span): string {
 /** Returns a span of a step that ran under more than one idempotency key, and so not only for retries of one request. */
 function findRepeatedStep(traces: Traces, spans: readonly Span[]): Span | undefined {
   const actions = spans.filter(({ name }) => name === "saga-step");
-  return Array.from(groupBy(actions, (span) => `${traces.systemOf(span)} ${pathOf(span)}`).values()).find(
+  return Array.from(Map.groupBy(actions, (span) => `${traces.systemOf(span)} ${pathOf(span)}`).values()).find(
     (same) => new Set(same.map(({ attributes }) => attributes!["idempotencyKey"])).size > 1,
   )?.[0];
 }
@@ -317,7 +317,7 @@ function splitByStart(traces: Traces, spans: readonly Span[]): (readonly Span[])
     Array.from(starts.values(), (start) => start && `${traces.systemOf(start)} ${start.name}`),
   );
   if (endpoints.size > 1) return [spans];
-  return Array.from(groupBy(spans, (span) => starts.get(span)?.request?.idempotencyKey).values());
+  return Array.from(Map.groupBy(spans, (span) => starts.get(span)?.request?.idempotencyKey).values());
 }
 
 function resultOf(
@@ -392,7 +392,7 @@ function wasServed(traces: Traces, attempt: Span): boolean {
 function neverSucceeded(traces: Traces, spans: readonly Span[]): Span[] {
   const identityOf = (span: Span): string =>
     `${traces.systemOf(span)} ${span.name} ${span.request?.idempotencyKey}`;
-  return Array.from(groupBy(spans, identityOf).values()).flatMap((same) =>
+  return Array.from(Map.groupBy(spans, identityOf).values()).flatMap((same) =>
     same.some(hasSucceeded) ? [] : same,
   );
 }

@@ -1,5 +1,5 @@
 /** Compares the stores' final values with the amounts that `update` steps have added. */
-import { formatInstant, groupBy, pluralize, valuesOf } from "../../../base/index.ts";
+import { formatInstant, pluralize, valuesOf } from "../../../base/index.ts";
 import type { Value } from "../../../history/index.ts";
 import type { Node, Span } from "../../../runtime/index.ts";
 import { reachedByEveryWrite } from "../../topology/reachability.ts";
@@ -173,7 +173,7 @@ function describeUncheckedTransfer(
   balanced: ReadonlySet<number>,
 ): string | undefined {
   const others = accounts.flatMap(({ writes }) => writes).filter(({ span }) => !balanced.has(span.id));
-  for (const writes of groupBy(others, ({ span }) => traces.operationOf(span)).values()) {
+  for (const writes of Map.groupBy(others, ({ span }) => traces.operationOf(span)).values()) {
     const debit = writes.find(({ amount }) => amount < 0);
     if (debit !== undefined && writes.some(({ amount }) => amount > 0))
       return `the request in which "${traces.systemOf(debit.span)}" subtracted ${-debit.amount} at ${formatInstant(debit.span.startUs)} also adds to a key, but its updates do not always add up to zero, so it cannot be checked as a transfer`;
@@ -198,11 +198,11 @@ function findOpenTransfers(traces: Traces, requests: ReadonlySet<Span>): Readonl
 
 /** Groups the spans of balanced endpoints by client operation, so that a transfer includes its retries. */
 function transfersOf(traces: Traces, accounts: readonly Account[], balanced: ReadonlySet<number>) {
-  const writes = groupBy(
+  const writes = Map.groupBy(
     accounts.flatMap((account) => account.writes).filter(({ span }) => balanced.has(span.id)),
     ({ span }) => traces.operationOf(span),
   );
-  const byOperation = groupBy(
+  const byOperation = Map.groupBy(
     traces.spans.filter(({ id }) => balanced.has(id)),
     (span) => traces.operationOf(span),
   );
@@ -265,7 +265,7 @@ export function accountsOf(traces: Traces): Account[] {
       .filter(({ id }) => !fromUpdates.has(id))
       .map((span) => `${traces.storeBehind(traces.systemOf(span))} ${span.request!.key}`),
   );
-  const unflushed = groupBy(
+  const unflushed = Map.groupBy(
     traces.named("buffer").filter(({ end }) => end === undefined),
     (span) => `${traces.storeBehind(traces.systemOf(span))} ${span.attributes!["key"]}`,
   );
@@ -273,15 +273,15 @@ export function accountsOf(traces: Traces): Account[] {
   const routes = new Map(
     Array.from(new Set(traces.named("write").map(targetOf)), (target) => [target, routeOf(traces, target)]),
   );
-  return Array.from(groupBy(traces.named("write"), (span) => routes.get(targetOf(span))!.store)).flatMap(
+  return Array.from(Map.groupBy(traces.named("write"), (span) => routes.get(targetOf(span))!.store)).flatMap(
     ([store, spans]) => {
       const parts = Array.from(
-        groupBy(dataReplicasOf(store, traces.cluster), ({ spec }) => spec.group!).values(),
+        Map.groupBy(dataReplicasOf(store, traces.cluster), ({ spec }) => spec.group!).values(),
         (members) => ({ node: members[0]!, ...readStore(traces, members) }),
       );
       const shardOf = shardLookup(traces.restarted);
       return Array.from(
-        groupBy(spans, ({ attributes }) => String(attributes!["key"])),
+        Map.groupBy(spans, ({ attributes }) => String(attributes!["key"])),
         ([key, own]): Account => {
           const {
             copies = [],
@@ -391,7 +391,7 @@ function findOverwrite(writes: readonly Write[]): Span[] {
 /** Finds the first request whose applied amounts definitely do not add up to zero, with its last write. */
 function findUnbalanced(traces: Traces, writes: readonly Write[]): { last: Span; sum: Range } | undefined {
   const sorted = writes.toSorted((a, b) => endOrderOf(a.span) - endOrderOf(b.span));
-  for (const own of groupBy(sorted, ({ span }) => traces.operationOf(span)).values()) {
+  for (const own of Map.groupBy(sorted, ({ span }) => traces.operationOf(span)).values()) {
     const sum = sumOf(own);
     if (sum.low > 0 || sum.high < 0) return { last: own.at(-1)!.span, sum };
   }

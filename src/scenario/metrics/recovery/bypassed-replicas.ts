@@ -1,5 +1,5 @@
 /** Finds the replicas that a failover or another change of routing has left without traffic. */
-import { countLeading, formatList, groupBy, groupDigits, valuesOf } from "../../../base/index.ts";
+import { countLeading, formatList, groupDigits, valuesOf } from "../../../base/index.ts";
 import { MIN_REPORTED_BACKLOG } from "../../../metrics/index.ts";
 import type { Cluster, Fault, NodeId } from "../../../runtime/index.ts";
 import { requestLog } from "../request-log.ts";
@@ -62,7 +62,7 @@ export function describeBypassedBacklogs(cluster: Cluster): string[] {
     );
     return { name, group: spec.group, length: samples.sumOf(columns, last)[0]! };
   }).filter(({ length }) => length > 0);
-  return Array.from(groupBy(queues, ({ group }) => group).values()).flatMap((members) => {
+  return Array.from(Map.groupBy(queues, ({ group }) => group).values()).flatMap((members) => {
     const total = members.reduce((sum, { length }) => sum + length, 0);
     const names = formatList(members.map(({ name }) => name));
     return total < MIN_REPORTED_BACKLOG

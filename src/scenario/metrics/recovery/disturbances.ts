@@ -4,7 +4,7 @@
  * same result. For example, a fault may end through `for` or an explicit undo. Load may change through a `rate` curve,
  * `load` faults or a client group with `from` and `until`.
  */
-import { addToGroup, groupBy, isSimilarRate, medianRate, rateAt, valuesOf } from "../../../base/index.ts";
+import { addToGroup, isSimilarRate, medianRate, rateAt, valuesOf } from "../../../base/index.ts";
 import {
   partsOfSettings,
   valueOfPart,
@@ -500,7 +500,7 @@ function withoutRamps(node: Node, fromUs: number): Node["spec"] {
  */
 function loadWindows(cluster: Cluster): Disturbance[] {
   const late = cluster.nodes.filter((node) => (loadOf(node)?.fromUs ?? 0) > 0);
-  return Array.from(groupBy(late, ({ spec }) => spec.group).values()).flatMap((group) => {
+  return Array.from(Map.groupBy(late, ({ spec }) => spec.group).values()).flatMap((group) => {
     const { fromUs } = loadOf(group[0]!)!;
     const toUs = group.reduce((us, node) => Math.max(us, loadEndUs(node, cluster)), 0);
     if (toUs <= fromUs) return [];
@@ -661,7 +661,7 @@ function changeSteps(
   notes: readonly Note[],
   started: ReadonlySet<Note>,
 ): Step[] {
-  const deployments = groupBy(notes, ({ fault }) =>
+  const deployments = Map.groupBy(notes, ({ fault }) =>
     fault!.fault.do === "deploy" ? fault!.fault.system : "",
   );
   const nextDeployments = new Map(
@@ -909,8 +909,8 @@ function fromExcursions(
   cluster: Cluster,
 ): Disturbance[] {
   const fault = note?.fault!.fault;
-  const byNode = Array.from(groupBy(excursions, ({ step }) => step.node).values());
-  const parts = groupBy(byNode, (own) => {
+  const byNode = Array.from(Map.groupBy(excursions, ({ step }) => step.node).values());
+  const parts = Map.groupBy(byNode, (own) => {
     const { toUs, isLasting, hadEffect: isEffective } = toDisturbance(own);
     return `${toUs} ${isLasting} ${isEffective}`;
   });

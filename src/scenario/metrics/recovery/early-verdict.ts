@@ -11,7 +11,7 @@
  *
  * In all other cases, such as a slow drain or a load close to capacity, the run continues to its end.
  */
-import { formatInstant, groupBy, sum } from "../../../base/index.ts";
+import { formatInstant, sum } from "../../../base/index.ts";
 import {
   EventKind,
   isLightTailed,
@@ -244,7 +244,7 @@ function isStable(cluster: Cluster, window: Window): boolean {
 /** Returns, by system, the shortest timeout of the callers whose requests can wait there, directly or not. */
 function upstreamTimeoutsUs({ nodes }: Cluster, { models }: Reading): Map<string | undefined, number> {
   const timeoutsUs = new Map<string | undefined, number>();
-  for (const callers of groupBy(nodes, ({ spec }) => spec.group).values()) {
+  for (const callers of Map.groupBy(nodes, ({ spec }) => spec.group).values()) {
     const timeoutUs = callers.reduce((us, { id }) => Math.min(us, models[id]!.minTimeoutUs), Infinity);
     const [{ isReplica, spec }] = callers as [Node];
     const reached = downstreamSystems(isReplica ? spec.group : spec.calls, nodes, () => false);
@@ -271,7 +271,7 @@ function hasDiverged(cluster: Cluster, window: Window): boolean {
     return false;
   const requests = sum(groups.map(({ failed }) => failed));
   const timeoutUs = clients.reduce((us, { id }) => Math.max(us, last.models[id]!.maxTimeoutUs), 0);
-  const systems = Array.from(groupBy(cluster.nodes, ({ spec }) => spec.group).values(), (nodes) => {
+  const systems = Array.from(Map.groupBy(cluster.nodes, ({ spec }) => spec.group).values(), (nodes) => {
     const queues = nodes.flatMap(({ id }) => changeOf(window, id) ?? []);
     const total = (name: "arrived" | "growth" | "rejected" | "waiting" | "slots"): number =>
       sum(queues.map((queue) => queue[name]));

@@ -1,5 +1,5 @@
 /** Summarizes what the clients of a finished run experienced, for comparing runs on the same axes. */
-import { groupBy, mean, sum, valuesOf } from "../../../base/index.ts";
+import { mean, sum, valuesOf } from "../../../base/index.ts";
 import { countInFlight, RunMetrics, sumBins, type RequestSeries } from "../../../metrics/index.ts";
 import type { Cluster, Node } from "../../../runtime/index.ts";
 import { disturbancesOf } from "./disturbances.ts";
@@ -121,7 +121,7 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits, offeredAt?: st
   const faultsUs = new Set(disturbancesOf(cluster, spec.untilUs).map(({ fromUs }) => fromUs));
   // What a further fault does to the end of a run says nothing about the mitigation of the earlier ones.
   const hasLateFault = faultsUs.size > 1 && Array.from(faultsUs).some((us) => us > spec.untilUs / 2);
-  const members = groupBy(clients, (node) => node.spec.group ?? "");
+  const members = Map.groupBy(clients, (node) => node.spec.group ?? "");
   const names = Array.from(members.keys());
   const secondHalf = all.slice(all.length >> 1);
   const trends = new Map(

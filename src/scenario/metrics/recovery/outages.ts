@@ -1,5 +1,5 @@
 /** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
-import { groupBy, reachable } from "../../../base/index.ts";
+import { reachable } from "../../../base/index.ts";
 import {
   currentOptions,
   isAlwaysCalled,
@@ -178,7 +178,7 @@ export function neededNodesIn(nodes: readonly Node[], names: ReadonlySet<string>
  */
 export function withoutRoutedAround(nodes: readonly Node[], names: ReadonlySet<string>): ReadonlySet<string> {
   if (nodes.every(({ changed }) => (changed?.["routes"] ?? changed?.["records"]) === undefined)) return names;
-  const systems = groupBy(nodesIn(nodes, names), nameOf);
+  const systems = Map.groupBy(nodesIn(nodes, names), nameOf);
   const sources = nodes.filter(
     ({ isReplica, program }) => !isReplica || program.forwarding?.isAsync === true,
   );

@@ -2,7 +2,6 @@
  * Measures the recovery time of a run with several faults. The time is measured from the end of a fault that actually
  * caused the degradation. To find those faults, the scenario is rerun with some faults omitted (control runs).
  */
-import { groupBy } from "../../../base/index.ts";
 import {
   analyzeRecovery,
   awaitsRepair,
@@ -369,7 +368,7 @@ function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: n
 }
 
 function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
-  return Array.from(groupBy(faults, ({ key }) => key).values());
+  return Array.from(Map.groupBy(faults, ({ key }) => key).values());
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Reads from a run's notes which replicas of its replica sets existed at which time. */
-import { formatInstant, groupBy, pluralize, sum, valuesOf } from "../../../base/index.ts";
+import { formatInstant, pluralize, sum, valuesOf } from "../../../base/index.ts";
 import type { Cluster, NodeId, ReplicaPhase } from "../../../runtime/index.ts";
 
 /** In microseconds. */
@@ -72,7 +72,7 @@ export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
 export function outOfServiceUntilKilled(cluster: Cluster): Map<NodeId, Span[]> {
   return new Map(
     Array.from(
-      groupBy(phaseSpansOf(cluster), ({ node }) => node),
+      Map.groupBy(phaseSpansOf(cluster), ({ node }) => node),
       ([node, own]) => [
         node,
         own.filter(
@@ -105,7 +105,7 @@ export function stopTimes(cluster: Cluster, names: ReadonlySet<string>): number[
 export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): Span[] {
   const ready = phaseSpansOf(cluster).filter(({ phase }) => phase === "ready");
   const gaps: Span[] = [];
-  for (const [system, spans] of groupBy(ready, ({ node }) => cluster.nodes[node]!.spec.group!)) {
+  for (const [system, spans] of Map.groupBy(ready, ({ node }) => cluster.nodes[node]!.spec.group!)) {
     let coveredUs = 0;
     for (const { fromUs, toUs } of names.has(system) ? spans : []) {
       if (fromUs > coveredUs) gaps.push({ fromUs: coveredUs, toUs: fromUs });
@@ -213,7 +213,7 @@ export function findRestartLoop(
   toUs: number,
 ): string | undefined {
   const phases = phaseSpansOf(cluster).filter(({ fromUs }) => fromUs <= toUs);
-  for (const [id, own] of groupBy(phases, ({ node }) => node)) {
+  for (const [id, own] of Map.groupBy(phases, ({ node }) => node)) {
     const { name, spec } = cluster.nodes[id]!;
     const restarts = own.length - 1 - own.findLastIndex(({ phase }) => phase !== "restarting");
     const { reason, fromUs, runningUs = toUs } = own.at(-1)!;
@@ -235,7 +235,7 @@ export function findRecurringRestarts(
   const restarts = phaseSpansOf(cluster).filter(
     (one) => one.phase === "restarting" && one.fromUs > fromUs && one.fromUs <= toUs,
   );
-  for (const [id, own] of groupBy(restarts, ({ node }) => node)) {
+  for (const [id, own] of Map.groupBy(restarts, ({ node }) => node)) {
     const { name, spec } = cluster.nodes[id]!;
     const { fromUs: lastUs, reason } = own.at(-1)!;
     if (own.length >= MIN_LOOP_RESTARTS && lastUs > (fromUs + toUs) / 2 && names.has(spec.group!))
@@ -252,14 +252,14 @@ export function isKill({ phase, reason }: PhaseSpan): boolean {
 /** Counts the phases that satisfy `isKill`, as in "2 restarts and 1 replacement". */
 export function countKills(kills: readonly PhaseSpan[]): string {
   return Array.from(
-    groupBy(kills, ({ phase }) => (phase === "draining" ? "replacement" : "restart")),
+    Map.groupBy(kills, ({ phase }) => (phase === "draining" ? "replacement" : "restart")),
     ([noun, own]) => pluralize(own.length, noun),
   ).join(" and ");
 }
 
 /** Returns the number of `kills` that replace a replica which was itself a replacement. Any of them makes a replacement loop. */
 export function countRepeatedReplacements(kills: readonly PhaseSpan[], phases: readonly PhaseSpan[]): number {
-  const starts = groupBy(
+  const starts = Map.groupBy(
     phases.filter(({ phase }) => phase === "starting"),
     ({ node }) => node,
   );
@@ -290,7 +290,7 @@ export function describeOomKills(cluster: Cluster, fromUs: number): Map<string, 
   const kills = phaseSpansOf(cluster).filter((one) => one.fromUs > fromUs && one.reason?.startsWith("OOM"));
   return new Map(
     Array.from(
-      groupBy(kills, ({ node }) => cluster.nodes[node]!.spec.group!),
+      Map.groupBy(kills, ({ node }) => cluster.nodes[node]!.spec.group!),
       ([system, own]) => {
         const { node, fromUs: lastUs, reason } = own.at(-1)!;
         const last = `${cluster.nameOf(node)} was ${reason!.replace(" ", ` at ${formatInstant(lastUs)} `)}`;
@@ -317,7 +317,7 @@ export function servingIn(
 ): ReadonlySet<NodeId> {
   const changes = valuesOf(notes).filter(({ kind }) => kind === "standby");
   const idle = new Set<string>();
-  for (const [set, own] of groupBy(changes, ({ node, text }) => `${node} ${text}`)) {
+  for (const [set, own] of Map.groupBy(changes, ({ node, text }) => `${node} ${text}`)) {
     const shares = own.map(
       ({ timeUs, value }, at) =>
         value * shareOf({ fromUs: timeUs, toUs: own[at + 1]?.timeUs ?? Infinity }, span),

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/index.ts";
 import type { Cluster, Node } from "../../../runtime/index.ts";
 import { toCanonicalJson, type Operation, type Value } from "../../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../../evaluate/copies.ts";
@@ -101,7 +100,7 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
   // without persistence restarts with an empty log, so it holds nothing.
   const mayHoldData = ({ id, status }: Node): boolean =>
     status !== "up" && logOf((restarted ??= cluster.withAllRestarted()).nodes[id]!)?.length !== 0;
-  const stale = Array.from(groupBy(replicas, ({ spec }) => spec.group)).filter(
+  const stale = Array.from(Map.groupBy(replicas, ({ spec }) => spec.group)).filter(
     ([, members]) =>
       members.some(mayHoldData) &&
       (findLatestLeader(members, notes)?.supersedesStopped !== true ||
@@ -168,7 +167,7 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   const pendingUntil = new Map<string, number>();
   for (const { key = "", type, completeEntry } of all.filter(isOpen))
     pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
-  return Array.from(groupBy(updates, ({ key = "" }) => key)).flatMap(([key, group]) => {
+  return Array.from(Map.groupBy(updates, ({ key = "" }) => key)).flatMap(([key, group]) => {
     const own = copiesWith(copies, key);
     const finalValues = own.map(({ contents }) => contents.get(key));
     // Skip a key whose replicas are all down, because its final value is unknown.

@@ -1,6 +1,6 @@
 import { measureStaleness, type Staleness } from "../../../checkers/index.ts";
 import type { Operation } from "../../../history/index.ts";
-import { countLeading, groupBy, valueAt } from "../../../base/index.ts";
+import { countLeading, valueAt } from "../../../base/index.ts";
 import { whyStalenessIsUnknown, withForwarded } from "../../evaluate/forwarded-updates.ts";
 import { clientsOfStores } from "../../evaluate/store-histories.ts";
 import { hasNoStore } from "../../topology/reachability.ts";
@@ -176,7 +176,7 @@ export const resurrectedKeys: Metric = {
     const { cluster, operations, whole } = view;
     const all = withForwarded(whole?.operations ?? operations, cluster);
     const counted = new Set(operations);
-    return Array.from(groupBy(all, ({ key }) => key).values()).filter((group) =>
+    return Array.from(Map.groupBy(all, ({ key }) => key).values()).filter((group) =>
       findStale(group, ({ f, input }) => f === "write" && input === null).some(
         (read) => read.output !== null && counted.has(read),
       ),

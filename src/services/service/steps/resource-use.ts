@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/index.ts";
 import type { ResourceView } from "../../../runtime/index.ts";
 import type { ServiceOptions } from "../options.ts";
 import type { ServiceState } from "../state.ts";
@@ -35,7 +34,7 @@ export function describeNestedWaits({ tasks, resourceWaiters }: ServiceState): s
   }
   const held = new Set(waits.map(([resource]) => resource));
   const nameOf = (resource: string): string => resource.slice(resource.indexOf(" ") + 1);
-  const groups = groupBy(
+  const groups = Map.groupBy(
     waits.filter(([, wanted]) => held.has(wanted)),
     (wait) => wait.join(),
   );

@@ -1,5 +1,5 @@
 /** Turns the trace annotations that `view.figure.annotations` selects into parts of a figure. */
-import { formatTime, groupBy, groupDigits, sum } from "../../../base/index.ts";
+import { formatTime, groupDigits, sum } from "../../../base/index.ts";
 import type { Note } from "../../../runtime/index.ts";
 import { parseAnnotation, type Figure } from "../../../scenario/index.ts";
 import type { FaultMark, History, HistoryBar } from "./figure-data.ts";
@@ -74,7 +74,7 @@ export function lockLanes(
   untilUs: number,
 ): History["lanes"] {
   if (!annotations.includes("lock")) return [];
-  const byLock = groupBy(data.notesOf("lock"), ({ text }) => text.slice(0, text.lastIndexOf(": ")));
+  const byLock = Map.groupBy(data.notesOf("lock"), ({ text }) => text.slice(0, text.lastIndexOf(": ")));
   return Array.from(byLock)
     .slice(0, MAX_LOCK_LANES)
     .map(([name, notes]) => ({

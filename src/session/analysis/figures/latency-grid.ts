@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/index.ts";
 import { hasValidResponse, type Operation } from "../trace/operations.ts";
 import { completedBetween, intervalFor, pointTimes, type RunSoFar } from "./run-series.ts";
 
@@ -26,7 +25,7 @@ export function latencyGridOf({ info, data }: RunSoFar, seenUs: number): Latency
   const columns = timesUs
     .filter((toUs) => toUs <= seenUs)
     .map((toUs, at) =>
-      groupBy(completedBetween(data, timesUs[at - 1] ?? 0, toUs), (one) =>
+      Map.groupBy(completedBetween(data, timesUs[at - 1] ?? 0, toUs), (one) =>
         hasValidResponse(one) ? bucketOf(one.completeUs - one.invokeUs) : Infinity,
       ),
     );

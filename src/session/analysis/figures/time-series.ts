@@ -4,7 +4,6 @@ import {
   countLeading,
   formatFaultName,
   formatTime,
-  groupBy,
   isDeepEqual,
   sum,
   type RateCurve,
@@ -94,7 +93,7 @@ const REPAIRS = ["heal", "restart", "resume"];
 export function faultMarksOf({ info, data, computedUs }: RunSoFar): FaultMark[] {
   // Faults of the same kind and time take effect in the order of the plan.
   const keyOf = (atUs: number, text: string): string => `${atUs} ${text.split(" ", 1)[0]!}`;
-  const planned = groupBy(
+  const planned = Map.groupBy(
     info.faults.filter(({ disabled }) => !disabled),
     ({ atUs, text }) => keyOf(atUs, text),
   );

@@ -1,10 +1,9 @@
-import { groupBy } from "../../../base/index.ts";
 import type { ResourceView } from "../../../runtime/index.ts";
 
 /** Sums the use of each pool and lock over the replicas of a service. */
 export function sumResources(views: readonly ResourceView[]): ResourceView[] {
   return Array.from(
-    groupBy(views, ({ name }) => name),
+    Map.groupBy(views, ({ name }) => name),
     ([name, parts]) => {
       const sum = (field: "held" | "size" | "waiting"): number =>
         parts.reduce((total, part) => total + (part[field] ?? 0), 0);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/index.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { setWithUndo } from "../../shared/notice/notice-store.ts";
 import { decodeFirstValid, findSubmissionCodes } from "./submission-code.ts";
@@ -49,10 +48,10 @@ export function clearSubmissions(): void {
 /** Groups the submissions by class code. A student who answered under several codes is in each of those classes. */
 export function splitByClass(all: readonly Answers[]): ReadonlyMap<string, readonly Answers[]> {
   const parts = all.flatMap((one) => {
-    const byCode = groupBy(one.given, ({ group = one.group }) => group);
+    const byCode = Map.groupBy(one.given, ({ group = one.group }) => group);
     return Array.from(byCode, ([group, given]) => ({ ...one, group, given }));
   });
-  return groupBy(parts, ({ group }) => group || "no class code");
+  return Map.groupBy(parts, ({ group }) => group || "no class code");
 }
 
 /** A class's answers to one lesson's question. */
@@ -67,7 +66,7 @@ export interface Tally {
 /** Returns one tally per question, in order of first appearance. */
 export function tallyAnswers(all: readonly Answers[]): readonly Tally[] {
   const answers = all.flatMap(({ given }) => given);
-  return Array.from(groupBy(answers, questionKey).values(), (given) => {
+  return Array.from(Map.groupBy(answers, questionKey).values(), (given) => {
     const { lesson, question } = given[0]!;
     const maxChoice = Math.max(...given.map(({ choice }) => choice));
     return {

@@ -1,5 +1,4 @@
 import { useMemo, useRef, useState, type ReactNode } from "react";
-import { groupBy } from "../../../base/index.ts";
 import {
   MAX_STUDY_SEEDS,
   runExperiment,
@@ -120,7 +119,7 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
             <FindingGroups
               title="Risks"
               groups={Array.from(
-                groupBy(findings.risks, ({ candidate }) => candidate),
+                Map.groupBy(findings.risks, ({ candidate }) => candidate),
                 ([candidate, effects]) => ({
                   title: result.candidates[candidate]!.name,
                   effects,

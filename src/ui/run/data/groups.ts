@@ -1,5 +1,4 @@
 import type { NodeInfo } from "../../../session/index.ts";
-import { groupBy } from "../../../base/index.ts";
 
 /** A system or a client group in a run with multiple systems. */
 export interface NodeGroup {
@@ -13,7 +12,7 @@ export interface NodeGroup {
 /** Returns all groups, systems first. Returns none if the run has a single system, whose nodes need no grouping. */
 export function groupsOf(nodes: readonly NodeInfo[]): readonly NodeGroup[] {
   if (nodes.some(({ group }) => group === undefined)) return [];
-  const groups = groupBy(nodes.keys(), (id) => nodes[id]!.group!);
+  const groups = Map.groupBy(nodes.keys(), (id) => nodes[id]!.group!);
   const all = Array.from(groups, ([name, ids]) => ({ name, nodes: ids, calls: nodes[ids[0]!]!.calls }));
   return all.filter(isSystem).length < 2 ? [] : all;
 }

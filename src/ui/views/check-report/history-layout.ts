@@ -1,5 +1,5 @@
 import { scaleLinear, greatest, type ScaleLinear } from "d3";
-import { countLeading, groupBy } from "../../../base/index.ts";
+import { countLeading } from "../../../base/index.ts";
 import type { Fault, ReportedOperation } from "../../../checkers/report/index.ts";
 import { clip, clipEnd } from "../consistency-map/text-width.ts";
 import type { Axis, AxisRange } from "./axis.ts";
@@ -191,7 +191,7 @@ const collator = new Intl.Collator("en", { numeric: true });
  * time share a lane. Jepsen histories have many because Jepsen replaces a process after each indeterminate result.
  */
 export function laneByCaller(operations: readonly ReportedOperation[]): readonly CallerLane[] {
-  const byCaller = groupBy(operations, ({ caller }) => caller);
+  const byCaller = Map.groupBy(operations, ({ caller }) => caller);
   const dedicated = Array.from(byCaller, ([caller, own]) => ({ callers: [caller], operations: own }));
   const lanes = dedicated.length <= MAX_DEDICATED_LANES ? dedicated : packLanes(dedicated);
   return lanes.toSorted((one, other) => collator.compare(one.callers[0]!, other.callers[0]!));

@@ -1,5 +1,4 @@
 import { Fragment, type ReactNode } from "react";
-import { groupBy } from "../../../base/index.ts";
 import type {
   ReportedOperation,
   ReportedWitness,
@@ -118,7 +117,7 @@ interface ExpectedResultsProps {
 }
 
 function ExpectedResults({ title, results, onSelect }: ExpectedResultsProps): ReactNode {
-  const byResult = groupBy(results, ({ key, text }) => (key === undefined ? text : `${key} = ${text}`));
+  const byResult = Map.groupBy(results, ({ key, text }) => (key === undefined ? text : `${key} = ${text}`));
   return (
     <div className="right-answers">
       <h4>{title}</h4>

@@ -2,7 +2,6 @@ import { sum } from "d3";
 import { create } from "zustand";
 import type { FaultSpan, NodeInfo } from "../../../session/index.ts";
 import { groupsOf, isSystem, nameInGroup, type NodeGroup } from "../../run/data/groups.ts";
-import { groupBy } from "../../../base/index.ts";
 
 /** One node's row in the diagram. */
 export interface Lane {
@@ -140,7 +139,7 @@ function groupedOrder(
 ): number[] {
   const systems = groups.filter(isSystem);
   const shown = new Set(ids);
-  const callers = groupBy(groups, ({ calls }) => calls);
+  const callers = Map.groupBy(groups, ({ calls }) => calls);
   const cells = systems.map((system) => {
     const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
     const homeSide = majoritySide(system.nodes, sideOf);

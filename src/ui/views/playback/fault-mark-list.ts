@@ -1,4 +1,4 @@
-import { formatFaultLabel, formatFaultName, groupBy } from "../../../base/index.ts";
+import { formatFaultLabel, formatFaultName } from "../../../base/index.ts";
 import { isInstant, type FaultInfo, type FaultSpan } from "../../../session/index.ts";
 
 /** One fault on the timeline. */
@@ -32,7 +32,7 @@ export function faultMarks(
   spans: readonly FaultSpan[],
   computedUs: number,
 ): FaultMark[] {
-  const affected = groupBy(spans, ({ startUs, kind }) => `${startUs} ${kind}`);
+  const affected = Map.groupBy(spans, ({ startUs, kind }) => `${startUs} ${kind}`);
   const seen = new Set<number>();
   const planned = faults.map((fault, index): FaultMark => {
     const { atUs, text, label, isManual, disabled, entry, yaml } = fault;

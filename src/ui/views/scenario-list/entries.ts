@@ -1,4 +1,3 @@
-import { groupBy } from "../../../base/index.ts";
 import { details, type GalleryDetails } from "virtual:gallery-details";
 import { gallery } from "virtual:gallery";
 import { shownScenarios, type GalleryHead } from "../../shared/catalog/scenarios.ts";
@@ -55,6 +54,8 @@ export function entryOf(head: GalleryHead): GalleryEntry {
 
 /** Groups entries by topic, in gallery order. */
 export function groupByTopic(entries: readonly GalleryEntry[]): [topic: string, entries: GalleryEntry[]][] {
-  const topics = groupBy(entries, ({ name }) => (name.includes("/") ? name.slice(0, name.indexOf("/")) : ""));
+  const topics = Map.groupBy(entries, ({ name }) =>
+    name.includes("/") ? name.slice(0, name.indexOf("/")) : "",
+  );
   return [...topics].sort(([a], [b]) => rankIn(TOPICS, a) - rankIn(TOPICS, b));
 }

@@ -236,7 +236,7 @@ function LatencyBreakdownBar({ load, group, row }: GroupProps): ReactNode {
 /**
  * Shows a stream's partitions for each consumer group: the assigned consumer, committed offset, end offset, and lag.
  */
-export function Partitions({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
+function Partitions({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? [];
   const readers = partitions[0]?.readers ?? [];
   const tables = readers.map(({ name }, groupIndex) => {

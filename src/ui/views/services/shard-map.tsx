@@ -39,7 +39,6 @@ export function ShardMap({ node, rowHeight = 22 }: Props): ReactNode {
         <svg
           width="100%"
           height={height}
-          // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role -- An inline drawing cannot be an `img` element.
           role="img"
           aria-label={shards.map((shard) => `${shard.name}: ${shard.keys.length} keys`).join(", ")}
         >

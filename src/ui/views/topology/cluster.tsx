@@ -1,5 +1,4 @@
 import { useContext, useMemo, type ReactNode } from "react";
-import { groupBy } from "../../../base/index.ts";
 import { faultsAt, usualContactOf, type RunData, type RunInfo } from "../../../session/index.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -67,7 +66,7 @@ export function Cluster(props: DrawingProps & { readonly partitions: readonly Pa
           .slice(1)
           .map((node, index) => [Math.min(row[index]!, node), Math.max(row[index]!, node)] as const)
           .filter(isSameSystem)
-      : [...groupBy(replicas, (node) => info.nodes[node]!.group).values()].flatMap(meshOf);
+      : [...Map.groupBy(replicas, (node) => info.nodes[node]!.group).values()].flatMap(meshOf);
     return { layout: found, links: pairs, partitioned: split };
   }, [info, partitions, contacts, valueLines, width, height, isFigure]);
   const places = useAnimatedPoints(layout.places, JSON.stringify(partitions));

@@ -1,4 +1,4 @@
-import { clamp, groupBy, sum } from "../../../base/index.ts";
+import { clamp, sum } from "../../../base/index.ts";
 import type { NodeInfo } from "../../../session/index.ts";
 import { textWidth } from "../../shared/components/fit-text.ts";
 import type { ClusterInput, ClusterLayout } from "./cluster-layout.ts";
@@ -105,7 +105,7 @@ function blocksOf({ sides, bridges, clients }: ClusterInput, nodes: Nodes): Bloc
   };
   return walled.flatMap((replicas, side) => {
     const own = clients.filter(({ home }) => replicas.includes(home)).map(({ node }) => node);
-    const blocks = Array.from(groupBy([...replicas, ...own], keyOf).values(), (members) => ({
+    const blocks = Array.from(Map.groupBy([...replicas, ...own], keyOf).values(), (members) => ({
       region: nodes[members[0]!]!.region,
       side,
       clients: members.filter((node) => own.includes(node)),

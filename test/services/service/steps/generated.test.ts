@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Cluster } from "../../../../src/runtime/index.ts";
 import { compileUntil } from "../../../../src/scenario/run/run.ts";
@@ -98,8 +98,8 @@ const scenario = fc.record({
   propagateDeadline: fc.boolean(),
 });
 
-it("releases every slot, connection, lock and task after running random steps under faults", () => {
-  fc.assert(
+it("releases every slot, connection, lock and task after running random steps under faults", async () => {
+  await fc.assert(
     fc.property(scenario, ({ endpoints, service, faults, network, timeout, propagateDeadline }) => {
       const acquireTimeout = "15ms";
       const text = JSON.stringify({

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { scaledRuns } from "../../../thorough.ts";
 import { metricsOf, runOf } from "../../harness.ts";
@@ -12,10 +12,10 @@ const service = (
   put: { lock: m, serviceTime: 7ms${exclusive} } }`;
 
 describe("a shared lock", () => {
-  it("starts each step once it has arrived and all earlier conflicting steps have ended", () => {
+  it("starts each step once it has arrived and all earlier conflicting steps have ended", async () => {
     const DURATIONS_MS = { long: 100, get: 10, put: 7 };
     const arrival = fc.tuple(fc.integer({ min: 1, max: 30 }), fc.constantFrom("long", "get", "put"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(arrival, { minLength: 1, maxLength: 12 }), (arrivals) => {
         const steps: { atMs: number; endMs: number; endpoint: string }[] = [];
         for (const [gapMs, endpoint] of arrivals) {
@@ -68,7 +68,7 @@ describe("a shared lock", () => {
     expect(metricsOf(names, s, clients, faults, "10s")).toEqual(expected);
   });
 
-  it("is reported as deadlocked exactly if a request never ends", () => {
+  it("is reported as deadlocked exactly if a request never ends", async () => {
     const hold = fc.oneof(
       fc.record({
         lock: fc.constantFrom("a", "b"),
@@ -78,7 +78,7 @@ describe("a shared lock", () => {
     );
     const request = fc.tuple(hold, hold, fc.integer({ min: 1, max: 9 }));
     const verdicts = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(request, { minLength: 2, maxLength: 6 }), (requests) => {
         const endpoints = requests.map(([outer, inner, ms], index) => {
           const steps = [{ serviceTime: `${ms}ms` }, { ...inner, serviceTime: "3ms" }];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventKind, isDrop } from "../../../../src/runtime/index.ts";
 import { NO_CAUSE } from "../../../../src/kernel/index.ts";
@@ -52,8 +52,8 @@ function naivePast(run: readonly TestRecord[], event: number): Set<number> {
   return past;
 }
 
-test("computes the past and future according to happens-before", () => {
-  fc.assert(
+test("computes the past and future according to happens-before", async () => {
+  await fc.assert(
     fc.property(runs, fc.nat(), (run, pick) => {
       const event = pick % run.length;
       const columns = columnsOf(run);
@@ -74,8 +74,8 @@ test("computes the past and future according to happens-before", () => {
   );
 });
 
-test("computes the same future incrementally", () => {
-  fc.assert(
+test("computes the same future incrementally", async () => {
+  await fc.assert(
     fc.property(runs, (run) => {
       const columns = columnsOf(run);
       const [atOnce, stepwise] = [coneOf(columns, 0, NODES), coneOf(columns, 0, NODES)];

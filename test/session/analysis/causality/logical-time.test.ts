@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   coneCounts,
@@ -83,8 +83,8 @@ function naiveBefore(run: readonly TestRecord[]): boolean[][] {
 const isLess = (a: readonly number[], b: readonly number[]): boolean =>
   a.every((count, node) => count <= b[node]!) && a.some((count, node) => count < b[node]!);
 
-test("orders vector clocks exactly by happens-before, and Lamport times consistently with it", () => {
-  fc.assert(
+test("orders vector clocks exactly by happens-before, and Lamport times consistently with it", async () => {
+  await fc.assert(
     fc.property(runs, (run) => {
       const times = new LogicalTime(dataOf(run), NAMES.length);
       times.extend();
@@ -107,8 +107,8 @@ test("orders vector clocks exactly by happens-before, and Lamport times consiste
   );
 });
 
-test("computes each Lamport time as its predecessors' maximum plus one, even in batches", () => {
-  fc.assert(
+test("computes each Lamport time as its predecessors' maximum plus one, even in batches", async () => {
+  await fc.assert(
     fc.property(runs, fc.integer({ min: 1, max: 7 }), (run, portion) => {
       const times = new LogicalTime(dataOf(run), NAMES.length);
       while (!times.extend(portion));
@@ -126,8 +126,8 @@ test("computes each Lamport time as its predecessors' maximum plus one, even in 
   );
 });
 
-test("counts past, future and concurrent events up to the playhead according to the definition", () => {
-  fc.assert(
+test("counts past, future and concurrent events up to the playhead according to the definition", async () => {
+  await fc.assert(
     fc.property(runs, fc.nat(), fc.nat(), (run, pick, seen) => {
       const event = pick % run.length;
       const seenEvent = seen % run.length;
@@ -150,8 +150,8 @@ test("counts past, future and concurrent events up to the playhead according to 
   );
 });
 
-test("computes the same causal past in batches as in one pass", () => {
-  fc.assert(
+test("computes the same causal past in batches as in one pass", async () => {
+  await fc.assert(
     fc.property(runs, fc.nat(), fc.integer({ min: 1, max: 9 }), (run, pick, portion) => {
       const columns = columnsOf(run);
       const cone = coneOf(columns, pick % run.length, NAMES.length, portion);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   KeyEventIndex,
@@ -71,8 +71,8 @@ const runs = fc.array(fc.record({ gap: fc.integer({ min: 0, max: 3 }), isCommit:
   maxLength: 60,
 });
 
-test("matches a naive list for navigation and counts", () => {
-  fc.assert(
+test("matches a naive list for navigation and counts", async () => {
+  await fc.assert(
     fc.property(runs, (steps) => {
       const keyEvents = create();
       const naive: { readonly event: number; readonly kind: KeyEventKind }[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Columns } from "../../../../src/session/analysis/trace/columns.ts";
 import { LaneIndex } from "../../../../src/session/analysis/trace/lane-index.ts";
@@ -13,16 +13,16 @@ const runs = fc
     return steps.map(({ gapUs, node }): TestRecord => ({ timeUs: (timeUs += gapUs), node }));
   });
 
-test("finds the same last record at a time as a linear scan", () => {
-  fc.assert(
+test("finds the same last record at a time as a linear scan", async () => {
+  await fc.assert(
     fc.property(runs, fc.integer({ min: -1, max: 200 }), (run, us) => {
       expect(columnsOf(run).lastAt(us)).toBe(run.findLastIndex((record) => record.timeUs <= us));
     }),
   );
 });
 
-test("preserves records that are appended in several chunks", () => {
-  fc.assert(
+test("preserves records that are appended in several chunks", async () => {
+  await fc.assert(
     fc.property(runs, fc.integer({ min: 0, max: 60 }), (run, cut) => {
       const columns = new Columns();
       const at = Math.min(cut, run.length);
@@ -48,8 +48,8 @@ test("preserves records when it grows beyond its initial capacity", () => {
   expect(columns.node[1_000]).toBe(1_000 % 3);
 });
 
-test("matches a linear scan for next and previous in a lane before and after being extended", () => {
-  fc.assert(
+test("matches a linear scan for next and previous in a lane before and after being extended", async () => {
+  await fc.assert(
     fc.property(runs, fc.integer({ min: 0, max: 60 }), fc.integer({ min: 0, max: 60 }), (run, cut, at) => {
       const columns = new Columns();
       const lanes = new LaneIndex(columns, 3);

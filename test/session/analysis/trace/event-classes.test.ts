@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventClasses } from "../../../../src/session/analysis/trace/event-classes.ts";
 import { EventKind } from "../../../../src/runtime/index.ts";
@@ -43,8 +43,8 @@ function namedCounts(classes: EventClasses, counts: Uint32Array): Record<string,
   );
 }
 
-test("matches a linear scan for the counts before any record, even when extended in two chunks", () => {
-  fc.assert(
+test("matches a linear scan for the counts before any record, even when extended in two chunks", async () => {
+  await fc.assert(
     fc.property(runs, runs, fc.nat(), fc.nat(), fc.nat(), (run, other, cutAt, a, b) => {
       const cut = cutAt % (run.length + 1);
       const classes = classesOf(run.slice(0, cut));
@@ -65,8 +65,8 @@ test("matches a linear scan for the counts before any record, even when extended
   );
 });
 
-test("matches a linear scan for the next and previous selected record and their count", () => {
-  fc.assert(
+test("matches a linear scan for the next and previous selected record and their count", async () => {
+  await fc.assert(
     fc.property(runs, fc.nat(), fc.nat(), fc.nat(), (run, pick, a, b) => {
       const classes = classesOf(run);
       // Prefer rare classes, because they exercise skipping blocks.

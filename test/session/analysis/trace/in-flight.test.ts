@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { flightsAt, progressOf } from "../../../../src/session/analysis/trace/in-flight.ts";
 import { EventKind } from "../../../../src/runtime/index.ts";
@@ -36,29 +36,32 @@ test("computes a message's progress from the elapsed time", () => {
   expect(progressOf(toFirst, 90)).toBe(1);
 });
 
-test("finds every in-flight message in a long run with flights of all lengths", () => {
+test("finds every in-flight message in a long run with flights of all lengths", async () => {
   const records = 9_000;
-  fc.assert(
-    fc.property(fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })), (shares) => {
-      const next = (): number => shares.next().value ?? 0;
-      const long = dataOf(
-        Array.from({ length: records }, (_, index) => ({
-          timeUs: index,
-          node: 0,
-          // Most flights are short, and a few span half of the run.
-          cause: index === 0 ? NO_CAUSE : Math.floor(index * (1 - next() ** 8)),
-          kind: index % 3 === 0 ? EventKind.timer : EventKind.deliver,
-        })),
-      );
-      const { kind } = long.columns;
-      for (const event of [0, 1_023, 1_024, 4_095, 5_000, 8_191, records - 1]) {
-        const expected = Array.from({ length: records }, (_, record) => record).filter(
-          (record) =>
-            record > event && kind[record] === EventKind.deliver && long.columns.causeOf(record) <= event,
+  await fc.assert(
+    fc.property(
+      fc.iterator(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: Infinity }),
+      (shares) => {
+        const next = (): number => shares.next().value ?? 0;
+        const long = dataOf(
+          Array.from({ length: records }, (_, index) => ({
+            timeUs: index,
+            node: 0,
+            // Most flights are short, and a few span half of the run.
+            cause: index === 0 ? NO_CAUSE : Math.floor(index * (1 - next() ** 8)),
+            kind: index % 3 === 0 ? EventKind.timer : EventKind.deliver,
+          })),
         );
-        expect(inFlight(long, event).toSorted((a, b) => a - b)).toEqual(expected);
-      }
-    }),
+        const { kind } = long.columns;
+        for (const event of [0, 1_023, 1_024, 4_095, 5_000, 8_191, records - 1]) {
+          const expected = Array.from({ length: records }, (_, record) => record).filter(
+            (record) =>
+              record > event && kind[record] === EventKind.deliver && long.columns.causeOf(record) <= event,
+          );
+          expect(inFlight(long, event).toSorted((a, b) => a - b)).toEqual(expected);
+        }
+      },
+    ),
     { numRuns: scaledRuns(5) },
   );
 });

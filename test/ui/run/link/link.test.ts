@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { deflateRawSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { validateSeed } from "../../../../src/base/index.ts";
 import type { Change, SavedRun } from "../../../../src/session/index.ts";
@@ -116,7 +116,7 @@ const someState: fc.Arbitrary<LinkState> = fc.record({
 
 test("round-trips any state through a link, whether or not its scenario is in the gallery", async () => {
   await fc.assert(
-    fc.asyncProperty(someState, async (state) => {
+    fc.property(someState, async (state) => {
       // JSON cannot represent −0, so links cannot either.
       const plain = JSON.parse(JSON.stringify(state)) as LinkState;
       const known = await gallery(state.run.file);
@@ -139,7 +139,7 @@ test("returns an error message instead of throwing for any corrupted link", asyn
     anyText(),
   );
   await fc.assert(
-    fc.asyncProperty(damage, async (damaged) => {
+    fc.property(damage, async (damaged) => {
       const read = await readLink(damaged, gallery);
       if (read.ok) expect(read.value.state.run.file).toBe(file);
       else expect(read.error).toMatch(/^This link cannot be (read|opened): /);
@@ -164,7 +164,7 @@ test("returns an error message for JSON of any invalid shape", async () => {
     fc.record({ link: fc.oneof(fc.integer(), fc.double()), run: fc.jsonValue() }),
   );
   await fc.assert(
-    fc.asyncProperty(shapes, async (json) => {
+    fc.property(shapes, async (json) => {
       const read = await readState(json, "run.json", gallery);
       expect(read.ok ? "" : read.error).toMatch(/^(run\.json cannot be opened: \S|$)/);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LinkState, RunPosition } from "../../../../src/ui/run/link/link-state.ts";
 import { fromReadable, versionOf, type ReadableUrlContext } from "../../../../src/ui/run/link/readable.ts";
@@ -48,8 +48,8 @@ const somePlace: fc.Arbitrary<RunPosition> = fc.record(
   { requiredKeys: ["event", "timeUs", "selection", "view"] },
 );
 
-test("round-trips a position through a readable URL", () => {
-  fc.assert(
+test("round-trips a position through a readable URL", async () => {
+  await fc.assert(
     fc.property(somePlace, (place) => {
       const route = parseRoute(runHash(toReadable(stateAt(place), known, false)!), "");
       expect(route.page === "run" && fromReadable(route, known)).toEqual({ ok: true, value: place });

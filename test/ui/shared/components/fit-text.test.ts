@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fitNames, wrapWords } from "../../../../src/ui/shared/components/fit-text.ts";
 
@@ -9,8 +9,8 @@ test("wraps text at word boundaries and adds an ellipsis if it is truncated", ()
   expect(wrapWords("ok, 17.4\u00A0ms", 9, 2)).toEqual(["ok,", "17.4\u00A0ms"]);
 });
 
-test("never exceeds the line length or line count", () => {
-  fc.assert(
+test("never exceeds the line length or line count", async () => {
+  await fc.assert(
     fc.property(
       fc.string(),
       fc.integer({ min: 2, max: 30 }),

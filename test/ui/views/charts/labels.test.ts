@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { placeBarLabels } from "../../../../src/ui/views/charts/kit/history-labels.ts";
 import { spread } from "../../../../src/ui/views/charts/kit/labels.ts";
@@ -27,13 +27,17 @@ test("moves labels apart symmetrically, and leaves a free one in place", () => {
   expect(spread(wishes, 0, 400)).toEqual([40, 200, 60]);
 });
 
-test("labels never overlap or leave their range", () => {
-  fc.assert(fc.property(fc.array(wish, { maxLength: 10 }), (all) => expectApart(all, spread(all, 0, 400))));
-  fc.assert(fc.property(fc.array(wish, { maxLength: 40 }), (all) => expectApart(all, thin(all, 0, 400))));
+test("labels never overlap or leave their range", async () => {
+  await fc.assert(
+    fc.property(fc.array(wish, { maxLength: 10 }), (all) => expectApart(all, spread(all, 0, 400))),
+  );
+  await fc.assert(
+    fc.property(fc.array(wish, { maxLength: 40 }), (all) => expectApart(all, thin(all, 0, 400))),
+  );
 });
 
-test("the labels of a history's lane never overlap within a row", () => {
-  fc.assert(
+test("the labels of a history's lane never overlap within a row", async () => {
+  await fc.assert(
     fc.property(fc.array(wish, { maxLength: 40, size: "max" }), (all) => {
       const places = placeBarLabels(all, 2, 0, 400);
       for (const row of [0, 1])

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { pointsOf } from "../../../../src/ui/views/consistency-map/witness/witness-arrow.ts";
 import {
@@ -19,8 +19,8 @@ const someBar: fc.Arbitrary<WitnessBar> = fc
 
 const someBars = fc.array(someBar, { minLength: 1, maxLength: 10 });
 
-test("preserves time order from left to right regardless of durations", () => {
-  fc.assert(
+test("preserves time order from left to right regardless of durations", async () => {
+  await fc.assert(
     fc.property(someBars, (bars) => {
       const { bars: placed } = layoutWitness(bars, [], measures);
       const isRight = (one: number, other: number): boolean => {
@@ -35,8 +35,8 @@ test("preserves time order from left to right regardless of durations", () => {
   );
 });
 
-test("keeps bars and labels within bounds, without overlapping labels", () => {
-  fc.assert(
+test("keeps bars and labels within bounds, without overlapping labels", async () => {
+  await fc.assert(
     fc.property(someBars, (bars) => {
       const { bars: placed, height, left } = layoutWitness(bars, [], measures);
       const words = placed.map(({ labelX, y }, index) => ({

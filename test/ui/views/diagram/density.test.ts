@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RunInfo } from "../../../../src/session/index.ts";
 import { cachedDensity, densityOf, type DensityQuery } from "../../../../src/ui/views/diagram/density.ts";
@@ -79,8 +79,8 @@ const laneIndex = (node: number): number => lanes.findIndex((lane) => lane.node 
 const isDrawn = ({ kind, node, peer }: TestRecord): boolean =>
   isMessage(kind!) && node !== peer && laneIndex(node) >= 0 && laneIndex(peer!) >= 0;
 
-test("aligns columns to a grid and assigns each played record in the window to one column", () => {
-  fc.assert(
+test("aligns columns to a grid and assigns each played record in the window to one column", async () => {
+  await fc.assert(
     fc.property(cases, (counted) => {
       const { columns, records } = counted;
       for (let column = 0; column < columns.count; column++) {
@@ -93,8 +93,8 @@ test("aligns columns to a grid and assigns each played record in the window to o
   );
 });
 
-test("matches a linear scan for each lane's activity and losses", () => {
-  fc.assert(
+test("matches a linear scan for each lane's activity and losses", async () => {
+  await fc.assert(
     fc.property(cases, (counted) => {
       const { columns, query } = counted;
       const density = densityOf(query);
@@ -116,8 +116,8 @@ test("matches a linear scan for each lane's activity and losses", () => {
   );
 });
 
-test("counts the messages that cross each gap between lanes, except for hidden ones", () => {
-  fc.assert(
+test("counts the messages that cross each gap between lanes, except for hidden ones", async () => {
+  await fc.assert(
     fc.property(cases, fc.boolean(), (counted, isVoteHidden) => {
       const { columns, query } = counted;
       const density = densityOf({ ...query, isHidden: [false, isVoteHidden, false] });
@@ -138,9 +138,9 @@ test("counts the messages that cross each gap between lanes, except for hidden o
   );
 });
 
-test("reuses cached counts correctly for any sequence of windows and playhead positions", () => {
+test("reuses cached counts correctly for any sequence of windows and playhead positions", async () => {
   const looks = fc.array(windows, { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(runs, looks, fc.boolean(), (records, steps, isHidden) => {
       const data = new RunData(infoOf(["n1", "n2", "n3", "n4"], { tags }));
       data.append({ columns: chunkOf(records), notes: [], history: [], violations: [] });
@@ -172,8 +172,8 @@ test("reuses cached counts correctly for any sequence of windows and playhead po
   );
 });
 
-test("splits counts by a light cone without losing any, and highlights the causal past", () => {
-  fc.assert(
+test("splits counts by a light cone without losing any, and highlights the causal past", async () => {
+  await fc.assert(
     fc.property(cases, fc.nat(), (counted, pick) => {
       const { columns, query, records } = counted;
       const all = columnsOf(records);

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { drawRuns, stepOf } from "../../../../src/ui/views/diagram/drawing/draw-density.ts";
 
-test("paints every styled column exactly once with its own style", () => {
-  fc.assert(
+test("paints every styled column exactly once with its own style", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 3 }), { maxLength: 40 }), (looks) => {
       const edges = Float64Array.from({ length: looks.length + 1 }, (_, index) => index * 2);
       const painted = looks.map(() => 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Search } from "../../../../src/ui/views/diagram/filter/search.ts";
 import { EventKind } from "../../../../src/runtime/index.ts";
@@ -70,8 +70,8 @@ const texts = [
   "n1 nothing",
 ];
 
-test("matches a linear scan over events, faults and operations for count, next and previous", () => {
-  fc.assert(
+test("matches a linear scan over events, faults and operations for count, next and previous", async () => {
+  await fc.assert(
     fc.property(
       records,
       fc.constantFrom(...texts),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SvgContext, SvgPath } from "../../../../src/ui/views/image-export/svg-context.ts";
 import { escapeText, svgDocument } from "../../../../src/base/index.ts";
@@ -96,8 +96,8 @@ describe("a canvas context that records SVG", () => {
     expect(drawn.measureText("four").width).toBe(24);
   });
 
-  it("escapes markup and removes characters that are invalid in XML", () => {
-    fc.assert(
+  it("escapes markup and removes characters that are invalid in XML", async () => {
+    await fc.assert(
       fc.property(anyText(), (text) => {
         const escaped = escapeText(text);
         expect(isBad.test(escaped)).toBe(false);

@@ -3,7 +3,7 @@
  * service whose slots are blocked on a saturated dependency queues requests too. The search therefore starts at the
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
-import { groupBy, ln, mean, pow, reachable, sum } from "../../../../base/index.ts";
+import { ln, mean, pow, reachable, sum } from "../../../../base/index.ts";
 import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
@@ -717,7 +717,7 @@ export function findHotKey(
     state === undefined ? [] : (program.recovery?.orderedBacklog?.(state) ?? []),
   );
   const [key = "", messages = []] =
-    Array.from(groupBy(waiting, (one) => one.key)).sort((a, b) => b[1].length - a[1].length)[0] ?? [];
+    Array.from(Map.groupBy(waiting, (one) => one.key)).sort((a, b) => b[1].length - a[1].length)[0] ?? [];
   // A message that keeps failing blocks its key at any load.
   if (messages.length < MIN_HOT_MESSAGES || window.rate(nodes, "redelivered", "rebalances") > 0)
     return undefined;

@@ -2,7 +2,7 @@
  * Measures the load on a bottleneck. Its arrivals understate that load, because every tier in front of it can queue or
  * reject requests. Each caller's part of the arrivals is therefore scaled by what the tiers on its routes hold back.
  */
-import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
+import { mean, reachable, sum } from "../../../../base/index.ts";
 import type { ClientOptions, ClientState } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { mayStartCold, flowThrough, slotUtilization, type Evidence, type Limit } from "./bottleneck.ts";
@@ -310,7 +310,7 @@ class Routes {
       ),
       ...(isCounted ? repeatsInto(callee, this.#window, repeated) : []),
     ];
-    const byCallers = groupBy(repeaters, ({ callers }) => callers.map(({ name }) => name).join());
+    const byCallers = Map.groupBy(repeaters, ({ callers }) => callers.map(({ name }) => name).join());
     return {
       offered: sum(sources.map(({ weight, scale }) => weight * scale.offered)),
       repeaters: Array.from(byCallers.values(), (same) => ({

@@ -1,5 +1,5 @@
 /** Reads the sampled series of a run's systems over one time span. */
-import { formatPercent, groupBy, mean, reachable, sum, valuesOf } from "../../../../base/index.ts";
+import { formatPercent, mean, reachable, sum, valuesOf } from "../../../../base/index.ts";
 import { sumBins, type RequestSeries } from "../../../../metrics/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
 import {
@@ -78,8 +78,8 @@ export class MeasuredSystem {
     const covered = nodes.filter(
       ({ id, program }) => part?.has(id) !== false && program.controller === undefined,
     );
-    const groups = groupBy(covered, (node) => node.spec.group ?? UNNAMED[node.spec.kind]);
-    const ready = groupBy(
+    const groups = Map.groupBy(covered, (node) => node.spec.group ?? UNNAMED[node.spec.kind]);
+    const ready = Map.groupBy(
       this.phases.filter(({ phase }) => phase === "ready"),
       ({ node }) => nodes[node]!.spec.group,
     );
@@ -165,7 +165,7 @@ export function possibleCalls(node: Node): Call[] {
 /** Returns the names of each set of systems among which a caller's routes or registry choose. */
 function alternativesOf({ kind, reserved: [first] }: Component): string[][] {
   if (kind === "load-balancer") return [callsOf(first!).map(({ system }) => system)];
-  const standbys = groupBy(first!.spec.discovery?.standbys ?? [], ({ name }) => name);
+  const standbys = Map.groupBy(first!.spec.discovery?.standbys ?? [], ({ name }) => name);
   return Array.from(standbys, ([name, own]) => [name, ...own.map(({ system }) => system)]);
 }
 
@@ -305,7 +305,7 @@ export class LoadWindow {
 
   /** Returns the samples in which a node's CPU, disk or network link had work queued. */
   waits({ id }: Node, resource: Wait["resource"]): readonly (Wait & { readonly sample: Sample })[] {
-    this.#waits ??= groupBy(
+    this.#waits ??= Map.groupBy(
       this.samples.flatMap((sample) => sample.waits.map((wait) => ({ ...wait, sample }))),
       (wait) => `${wait.node} ${wait.resource}`,
     );

@@ -4,7 +4,6 @@ import {
   formatInstant,
   formatList,
   formatNumber,
-  groupBy,
   pluralize,
   reachable,
   sum,
@@ -65,7 +64,7 @@ export function withRestarts(
   // A restart no longer explains why a process that has run for this long is not ready.
   const isWaiting = ({ phase, runningUs = Infinity, toUs }: PhaseSpan): boolean =>
     phase === "restarting" && Math.min(toUs, window.toUs) - runningUs >= lengthUs;
-  const [main] = Array.from(groupBy(removed, (one) => isWaiting(one) || one.reason).values()).sort(
+  const [main] = Array.from(Map.groupBy(removed, (one) => isWaiting(one) || one.reason).values()).sort(
     (a, b) => meanOf(b) - meanOf(a),
   );
   const waits = isWaiting(main![0]!);
@@ -89,7 +88,7 @@ export function withRestarts(
   const isLoop =
     noun === "replacement"
       ? countRepeatedReplacements(kills, phases) > 0
-      : Array.from(groupBy(unforced, ({ node }) => node).values()).some(
+      : Array.from(Map.groupBy(unforced, ({ node }) => node).values()).some(
           (all) => all.length > 1 && !isWaiting(all.at(-1)!) && all.at(-1)!.toUs > window.fromUs - lengthUs,
         );
   const unready = lease === undefined ? "failed readiness probes" : `missing leases from ${lease}`;

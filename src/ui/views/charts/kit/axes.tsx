@@ -1,6 +1,5 @@
 import { scaleLinear, scaleLog, type ScaleContinuousNumeric } from "d3";
 import { useEffect, useId, useRef, type ReactNode } from "react";
-import { groupBy } from "../../../../base/index.ts";
 import type { FaultMark } from "../../../../session/index.ts";
 import { shortName, textWidth } from "../../../shared/components/fit-text.ts";
 import { placeBarLabels } from "./history-labels.ts";
@@ -200,7 +199,7 @@ export function layoutFaults({
   const centers = hasLabels ? placeBarLabels(wishes, 1, left, right).map((place) => place?.at) : [];
   const shown = labels.filter((_, index) => centers[index] !== undefined).map(({ label }) => label);
   const dropped = Array.from(
-    groupBy(
+    Map.groupBy(
       marks.filter(({ label }) => label !== "" && !shown.some((one) => one.includes(label))),
       ({ label }) => label,
     ).values(),

@@ -29,7 +29,6 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
         <svg
           width={width}
           height={layout.height}
-          // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
           role="img"
           aria-label={`Witness: ${describe(unclippedBars, joins)}`}
         >

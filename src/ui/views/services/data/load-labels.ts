@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../base/index.ts";
 import type { Fact } from "../../../shared/components/facts.tsx";
 import { formatInteger } from "../../../shared/format/time.ts";
 import { RunLoad } from "../../../../session/index.ts";
@@ -23,7 +22,7 @@ export function describeStopped(load: RunLoad, all: readonly number[], timeUs: n
 
 /** Counts the replicas of a replica set by a property, such as `3 v1` and `1 v2`. Undefined values are left out. */
 export function formatCounts(values: readonly (string | undefined)[]): string[] {
-  return Array.from(groupBy(values, (value) => value)).flatMap(([value, { length }]) =>
+  return Array.from(Map.groupBy(values, (value) => value)).flatMap(([value, { length }]) =>
     value === undefined ? [] : `${formatInteger(length)} ${value}`,
   );
 }

@@ -1,5 +1,5 @@
 import { Graph, layout } from "@dagrejs/dagre";
-import { addToGroup, clamp, groupBy, sum } from "../../../../base/index.ts";
+import { addToGroup, clamp, sum } from "../../../../base/index.ts";
 import type { CallGroup } from "../../../../session/index.ts";
 import type { Size } from "../../../shared/browser/use-size.ts";
 import type { Point } from "../../../shared/components/glyphs.ts";
@@ -180,7 +180,7 @@ function rankWithDagre(
   layout(graph);
   // Dagre often puts siblings in reverse order, such as shards d to a. The mirror image has as few crossings.
   const points = groups.map(({ name }) => graph.node(idOf(name)) as Point);
-  const turns = Array.from(groupBy(points, ({ x }) => Math.round(x)).values()).flatMap((rank) =>
+  const turns = Array.from(Map.groupBy(points, ({ x }) => Math.round(x)).values()).flatMap((rank) =>
     rank.slice(1).map(({ y }, index) => Math.sign(y - rank[index]!.y)),
   );
   const direction = sum(turns) < 0 ? -1 : 1;
@@ -193,7 +193,7 @@ function rankWithDagre(
         .flatMap((at, index) => (index % 2 === 1 ? { content, at } : [])),
     ),
   ].sort((a, b) => Math.round(a.at.x) - Math.round(b.at.x) || direction * (a.at.y - b.at.y));
-  return Array.from(groupBy(slots, ({ at }) => Math.round(at.x)).values(), (rank) =>
+  return Array.from(Map.groupBy(slots, ({ at }) => Math.round(at.x)).values(), (rank) =>
     rank.map(({ content, at }) => ({
       content,
       wanted: direction * at.y,

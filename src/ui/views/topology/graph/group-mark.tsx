@@ -1,5 +1,5 @@
 import { useContext, type ReactNode } from "react";
-import { groupBy, pluralize } from "../../../../base/index.ts";
+import { pluralize } from "../../../../base/index.ts";
 import { sumResources, type CallGroup } from "../../../../session/index.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { crossPath } from "../../../shared/components/glyphs.ts";
@@ -272,7 +272,7 @@ function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
         : pluralize(started, "replica");
     return <Lines lines={[[text, "t2"]]} y={y + 9} />;
   }
-  const zones = groupBy(nodes, ({ zone }) => zone);
+  const zones = Map.groupBy(nodes, ({ zone }) => zone);
   const hasZones = zones.size > 1 && nodes.length + zones.size <= max;
   const cells = hasZones ? [...zones].flatMap(([zone = "", members]) => [zone, ...members]) : nodes;
   const pitch = Math.min(12, width / cells.length);

@@ -98,7 +98,6 @@ export function RetryLoopFigure({
   return (
     <svg
       className={`topology-drawing retry-loop ${isNarrow ? "narrow" : ""}`}
-      // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="img"
       aria-label={summary}
     >
