@@ -22,6 +22,8 @@ export default defineConfig({
   test: {
     // By default Vitest leaves one core idle, which is half of a two-core machine.
     maxWorkers: availableParallelism(),
+    // The plugins read files that the cache does not track, so it would run tests against an outdated engine or gallery.
+    fsModuleCache: false,
     projects: [
       engineProject("architecture"),
       engineProject("unit", {

@@ -128,7 +128,7 @@ describe("the heap limit", () => {
   afterEach(() => setHeapLimit(4.29e9));
 
   it("stops a run with its partial results if the memory limit is higher", () => {
-    setHeapLimit(100e6);
+    setHeapLimit(150e6);
     const busy = "services: { api: { serviceTime: 10us } }\nclients: { users: { calls: api, rate: 5000/s } }";
     const run = runOf(busy, "until: 100s, limits: { memory: 10GB }");
     run.advance();
@@ -146,7 +146,7 @@ clients: { users: { calls: api, rate: 5000/s, policy: { timeout: 10ms } } }`;
     const options = { limits: scenario.limits, main: cluster };
     const continueCopy = () => runExtra("follow-up", extendRun(run, 3e6).cluster, options, 3e6);
     // Each copy takes more than 4 MB, and 50 MB are available.
-    setHeapLimit(140e6);
+    setHeapLimit(190e6);
     const stops = Array.from({ length: 8 }, continueCopy);
     expect(stops[0]).toBeUndefined();
     expect(stops.at(-1)?.reason).toBe("the follow-up exceeded the limit of available JavaScript heap");

@@ -91,8 +91,8 @@ export function findExceededLimit(
   return neededBytes > heapBytes ? HEAP_LIMIT : undefined;
 }
 
-/** The part of the heap that code and young objects take. */
-const BASE_HEAP_BYTES = 90e6;
+/** The part of the heap that code takes, and the 96 MiB that V8 reserves for young objects. */
+const BASE_HEAP_BYTES = 140e6;
 
 /** The default is the most that a browser gives a worker. */
 let heapBytes = 4.29e9;

@@ -37,8 +37,9 @@ export function defineImport(command: Command, exit: (code: ExitCode) => void): 
       parseSamplingRateFlag,
     )
     .addOption(settingsOption("State a setting that the traces do not show; repeatable"))
-    .option("--no-rank", "Do not simulate the effect of each assumption")
-    .option("--no-input", "Do not ask for the assumptions that matter, even in a terminal");
+    // Commander gives negated options their defaults before this function runs.
+    .option("--no-rank", "Do not simulate the effect of each assumption", true)
+    .option("--no-input", "Do not ask for the assumptions that matter, even in a terminal", true);
   addExecutorOptions(command);
   command
     .optionsGroup("Incidents:")
