@@ -24,6 +24,8 @@ export interface RankingPlan {
   readonly rates: readonly (readonly [path: string, perSecond: number])[];
   /** The service to stall. Undefined if the search for recovery thresholds would take too long. */
   readonly stalled: string | undefined;
+  /** The settings that the capacity estimate does not account for. */
+  readonly omitted: readonly string[];
 }
 
 export interface PredictionJob {
@@ -71,6 +73,7 @@ export function runAssumptionJob(
   return ok({
     assumptions,
     rates: ratesOf(scenario),
+    omitted: estimateCapacity(scenario).omitted,
     stalled: isTooLong ? undefined : busiestCallee(scenario),
   });
 }

@@ -4,7 +4,7 @@
  * Each alternative is first tried alone. Some matter only together, such as a concurrency limit and the retries that
  * overload it. So those without an effect are then added to the most important alternative, and finally to all others.
  */
-import { formatNumber, formatTime, ln, sum } from "../../base/index.ts";
+import { formatList, formatNumber, formatTime, ln, sum } from "../../base/index.ts";
 import { formatFlowYaml, NO_EFFECT, type Assumption } from "../../scenario/index.ts";
 import type { Experiment, ExperimentProgress } from "../experiment.ts";
 import {
@@ -44,7 +44,7 @@ interface Effect {
 }
 
 export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOutput> {
-  #plan: RankingPlan = { assumptions: [], rates: [], stalled: undefined };
+  #plan: RankingPlan = { assumptions: [], rates: [], stalled: undefined, omitted: [] };
   readonly #effects = new Map<Assumption, Effect>();
   readonly #rounds = this.#search();
   #round = this.#rounds.next();
@@ -177,6 +177,11 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
             `The alternatives that were tried give ${ranges.join(" and ")}. The evidence allows other values too.`,
           ]),
       scope,
+      ...(this.#plan.omitted.length === 0
+        ? []
+        : [
+            `The capacity is an estimate that omits ${formatList(this.#plan.omitted)}, and the threshold is searched only below it.`,
+          ]),
       ...(this.#plan.rates.length > 1
         ? ["Each load is the total of all client groups, in their recorded proportions."]
         : []),

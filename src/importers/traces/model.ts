@@ -91,6 +91,9 @@ const LOCK = "entry-lock";
 const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
 const BYPASS = "its requests wait for a slot only in the scenario";
 const LATE_ENDS = "spans go on long after the response, and callers wait for that time only in the scenario";
+/** With a larger fraction of a service's spans missing, its limit can be higher than it seems. */
+const MAX_LOST = 0.02;
+const isLost = ({ source, outcome }: Request): boolean => source === "lost" && outcome === "ok";
 /** A run has about this many requests, within these durations. */
 const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
 
@@ -286,6 +289,13 @@ class ModelBuilder {
     const requests = requestsOf(service);
     const pools = limit.isLock === true ? "the lock" : limit.byEndpoint && "the pools of endpoints";
     const hasLateEnds = endpointsOf([service]).some((one) => lateEndsOf(one).length > 0);
+    if (limit.isReached && pools === undefined && requests.filter(isLost).length > MAX_LOST * requests.length)
+      return {
+        value: limit.atLeast,
+        basis: "lower bound",
+        detail: "server spans are missing",
+        alternative: Math.ceil(1.5 * limit.atLeast),
+      };
     if (limit.isReached && pools === undefined)
       return hasLateEnds
         ? {

@@ -120,7 +120,10 @@ export function findServerLimit(service: Service, waits: CallWaits, toleranceUs:
   const requests = all.filter((request) => request.source !== "lost" && !quick.has(request));
   const longUs = requests.length === 0 ? 0 : OVERLONG * percentile(sortedOf(requests.map(durationOf)), 0.99);
   const isLong = (request: Request): boolean => durationOf(request) > longUs;
-  const partOf = (some: readonly Request[]): Part => fitPart(some, waits, toleranceUs, isLong);
+  // Without the quick failures, the remaining ones are those that waited, which would bias the fit.
+  const isOutlier = (one: Request): boolean =>
+    isLong(one) || (quick.size > 0 && one.hasFailed && one.calls.length === 0);
+  const partOf = (some: readonly Request[]): Part => fitPart(some, waits, toleranceUs, isOutlier);
   const shared = partOf(requests);
   const withoutBypass = (part: Part): Part[] => {
     const bypasses = (one: Request): boolean =>
@@ -221,12 +224,12 @@ function joinParts(parts: readonly Part[]): ServerLimit {
 const leadOf = (request: Request, { delayed }: CallWaits): number =>
   delayed.has(request.calls[0]!) ? NaN : leadEndOf(request) - request.startUs;
 
-/** @param isLong - Selects requests that hold a slot, but whose times would dominate the fit. */
+/** @param isOutlier - Selects requests that hold a slot, but whose times would distort the fit. */
 function fitPart(
   requests: readonly Request[],
   waits: CallWaits,
   toleranceUs: number,
-  isLong: (request: Request) => boolean,
+  isOutlier: (request: Request) => boolean,
 ): Part {
   const heldUntil = (endOf: View["endOf"]): Part => {
     for (const request of requests) request.queuedUs = 0;
@@ -236,7 +239,7 @@ function fitPart(
         replicaOf: ({ instance }) => instance,
         arrivalOf: ({ startUs }) => startUs,
         endOf,
-        elapsedOf: (request) => (isLong(request) ? NaN : leadOf(request, waits)),
+        elapsedOf: (request) => (isOutlier(request) ? NaN : leadOf(request, waits)),
       },
       (request, waitUs) => (request.queuedUs = waitUs),
       toleranceUs,
@@ -296,9 +299,9 @@ export function findLimitBeforeSpans(
   if (!isConsumer) return limit;
   if (!limit.isReached) {
     const waitUs = mean(calls.map(delayOf)) - transitUs;
-    const isLong =
+    const isOutlier =
       waitUs > Math.max(MIN_BROKER_WAIT * mean(calls.map(durationOf)), 2 * (HANDOFF_US + toleranceUs));
-    return calls.length >= MIN_MESSAGES && isLong ? { ...limit, brokerWaitUs: waitUs } : limit;
+    return calls.length >= MIN_MESSAGES && isOutlier ? { ...limit, brokerWaitUs: waitUs } : limit;
   }
   // Behind a lasting backlog, any limit explains the waits. The spans then show how many workers were busy.
   const [busy] = sortedOf(

@@ -491,11 +491,18 @@ class StepBuilder {
       call,
     ];
     const loop = { repeat, ...(concurrency > 1 && { concurrency }) };
+    // The work is between the calls, so the first call has none before it.
+    if (isConstant && body.length > 1)
+      return { steps: repeat === 2 ? [call, ...body] : [call, wrap({ repeat: repeat - 1 }, body)] };
     if (isConstant) return wrap(loop, body);
     // Every request that has the loop makes at least one call.
     if (concurrency === 1 && repeat === 2)
       return { steps: [call, wrap({ probability: toProbability(meanCount - 1) }, body)] };
     this.caveats.add("the number of calls varies, as with paging or hedging, and only its mean is kept");
+    if (body.length > 1) {
+      const further = wrap({ probability: toProbability((meanCount - 1) / (repeat - 1)) }, body);
+      return { steps: [call, { repeat: repeat - 1, steps: further }] };
+    }
     return { ...loop, steps: wrap({ probability: toProbability(meanCount / repeat) }, body) };
   }
 }

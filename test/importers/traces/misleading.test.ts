@@ -851,3 +851,42 @@ it("finds timeouts that grow with each attempt, and the cap of a backoff", async
   expect(text).toMatch(/timeout: \S+ # assumed/);
   expect(at("services.web.policies.db.retry.maxBackoff")).toBe("400ms");
 });
+
+it.each([0.3, 0.5])(
+  "finds the limit although %d of the requests take a slot and fail quickly",
+  async (share) => {
+    const acquire = slots(4);
+    const { at } = await importedSpans(
+      traces(4_000, 32 / (1 - share), (t, _, random) => {
+        const fails = random() < share;
+        const work = fails ? 2 : workOf(random);
+        return db(t, acquire(t, work) + work, fails ? { error: "" } : {});
+      }),
+    );
+    expect(at("services.db.concurrency")).toBe(4);
+  },
+);
+
+it("gives a loop as much work as was recorded", async () => {
+  const { scenario } = await importedSpans(
+    traces(200, 0.5, (t) =>
+      web(
+        t,
+        t + 105,
+        [0, 1, 2].map((k) => call("web", db(t + 35 * k + 31, t + 35 * k + 34))),
+      ),
+    ),
+  );
+  const [entry] = estimateCapacity(scenario).resources;
+  // Three times 30 ms of work and a 3 ms request. The estimate omits the network.
+  expect(entry!.demandUs![0]).toBeCloseTo(99_000, -2);
+});
+
+it("gives a lower bound for the limit of a service that lost spans", async () => {
+  const { text } = await importedSpans(
+    fifo(3_000, 33).map((server, i) =>
+      web(server.from - 6, server.to + 1, [call("web", server, i % 5 === 0 ? { children: [] } : {})]),
+    ),
+  );
+  expect(text).toMatch(/concurrency: [34] # lower bound: server spans are missing/);
+});
