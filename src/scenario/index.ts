@@ -92,6 +92,7 @@ export {
   runningCountdown,
   sampledSystems,
   spentReserve,
+  unfinishedChange,
 } from "./metrics/recovery/recovery-evidence.ts";
 export { disturbancesOf, sparePeriodsOf } from "./metrics/recovery/disturbances.ts";
 export { loadPlansOf } from "./metrics/recovery/load-plan.ts";

@@ -454,6 +454,26 @@ describe("short runs", () => {
       systemOf(DB, "calls: db", "faults: [{ at: 2s, load: users, to: 9000/s, ramp: 10min }]"),
       "load ramp",
     ],
+    ["a rate curve", systemOf(DB, "calls: db").replace("100/s", "[[0s, 10/s], [200s, 9000/s]]"), "load ramp"],
+    [
+      "a repeating fault",
+      systemOf(DB, "calls: db", "faults: [{ at: 1s, every: 4s, pause: db, for: 1ms }]"),
+      "repeats every 4s",
+    ],
+    [
+      "an autoscaler",
+      systemOf("db: { replicas: 6, maxReplicas: 6, serviceTime: 1ms, autoscale: { target: 80% } }", "calls: db"),
+      "first decision",
+    ],
+    [
+      "a rollout",
+      systemOf(
+        "db: { replicas: 4, serviceTime: 1ms, startupTime: 10s, versions: { v2: { errorRate: 100% } } }",
+        "calls: db",
+        "faults: [{ at: 5s, deploy: db, version: v2 }]",
+      ),
+      "rollout",
+    ],
   ])("do not confirm an availability with %s", async (_, system, reason) => {
     const [outcome] = column(await run("\n  seeds: 2\n  require: metric(availability) > 99%", system));
     expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining(reason)]);
@@ -498,6 +518,12 @@ describe("short runs", () => {
     expect(column(await run("\n  seeds: 2\n  require: metric(availability) > 85%", system))[0]!.status).toBe(
       status,
     );
+  });
+
+  it("do not confirm a compound requirement with a late crash", async () => {
+    const system = systemOf(DB, "calls: db", "faults: [{ at: 9.5s, crash: db }]");
+    const result = await run("\n  seeds: 2\n  require: not (metric(availability) < 80%)", system);
+    expect(column(result)[0]!.status).toBe("unknown");
   });
 
   it("do not confirm a cost if the clients start late", async () => {

@@ -14,6 +14,7 @@ import {
 import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
+import { describeRamp } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
 
@@ -104,7 +105,10 @@ export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Pars
     isRepeating: document.faults.some(
       ({ every, until, disabled }) => every !== undefined && until === undefined && !disabled,
     ),
-    unsteady: isNormal || removal.length === 0 ? whyUnsteady(parsed.value, run) : undefined,
+    unsteady:
+      isNormal || removal.length === 0
+        ? (describeRamp(original.value, untilUs) ?? whyUnsteady(parsed.value, run))
+        : undefined,
     exceededLimit: result.exceededLimit,
   });
 }

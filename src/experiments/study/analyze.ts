@@ -116,8 +116,12 @@ export function analyzeStudy(
       outcomes.every(({ status }) => status !== "missed") &&
       outcomes.some(({ observations }) => observations.every(({ transient }) => transient !== undefined)),
   );
+  const isFallingBehind = (candidate: number): boolean =>
+    cells[candidate]!.some(({ runs }) => runs.every(({ growingBacklog }) => growingBacklog !== undefined));
   const dominates = (one: number, other: number): boolean =>
     !isUnsettled[one]! &&
+    // A design that falls further and further behind is not better than one that keeps up.
+    (!isFallingBehind(one) || isFallingBehind(other)) &&
     !isUnsettled[other]! &&
     checks[other]!.every((verdicts, scenario) =>
       Array.from(verdicts).every(

@@ -2,19 +2,23 @@
  * Finds reasons why a run looks better than a much longer one would. They add to those that every search detects, such
  * as growing backlogs and slow cycles.
  */
-import { formatDuration, formatPercent } from "../../base/index.ts";
+import { formatDuration, formatPercent, type RateCurve } from "../../base/index.ts";
 import { meanUs } from "../../kernel/index.ts";
 import {
   clientGroupsOf,
   estimateCapacity,
+  peakRate,
   planFailures,
   sampledSystems,
   systemsOf,
+  unfinishedChange,
   type Run,
   type Scenario,
 } from "../../scenario/index.ts";
 
 const MIN_LOST_ENTRIES = 10;
+/** A fault is late if it starts after this fraction of the run. */
+const LATE = 0.75;
 /** The fraction by which a run may understate the mean length of a queue. */
 const MAX_BIAS = 0.1;
 /** The fraction of the billed work that may fall after the end of a run. */
@@ -22,7 +26,12 @@ const MAX_DEFERRED = 0.03;
 
 /** Returns why a finished run does not show the long-term latency and availability, if it does not. */
 export function whyShortForRequests(scenario: Scenario, run: Run): string | undefined {
-  return describeRisingLoad(scenario, run) ?? describeColdQueue(scenario, run.cluster.spec.untilUs);
+  return (
+    describeRisingLoad(scenario, run) ??
+    unfinishedChange(run.cluster) ??
+    describeLateFault(scenario) ??
+    describeColdQueue(scenario, run.cluster.spec.untilUs)
+  );
 }
 
 /**
@@ -80,13 +89,46 @@ export function describeRareFailures({ document, untilUs }: Scenario, seed: stri
   return rare && `the run is too short for the random failures of "${rare.name ?? "cluster"}"`;
 }
 
+/** Describes a fault that continues after the run, but that the run covers too briefly to average over. */
+function describeLateFault({ document, untilUs }: Scenario): string | undefined {
+  return document.faults.flatMap((fault) => {
+    const atUs = meanUs(fault.at);
+    if (fault.disabled || atUs >= untilUs) return [];
+    if (fault.every !== undefined) {
+      const neededUs = Math.max(atUs, fault.every) / MAX_BIAS;
+      return fault.until === undefined && untilUs < neededUs
+        ? `a fault repeats every ${formatDuration(fault.every)} without end, so run.until must be at least ${formatDuration(Math.ceil(neededUs))}`
+        : [];
+    }
+    const isLasting = "crash" in fault && atUs + (fault.for ?? Infinity) > untilUs;
+    return isLasting && atUs > LATE * untilUs
+      ? `a crash at ${formatDuration(Math.round(atUs))} outlasts the run, most of which precedes it`
+      : [];
+  })[0];
+}
+
+/** Describes a load that is still rising when a run ends, whether by a `load` fault or by a rate curve. */
+export function describeRamp({ document }: Scenario, untilUs: number): string | undefined {
+  const isRamping =
+    document.faults.some(
+      (fault) => "load" in fault && !fault.disabled && meanUs(fault.at) + (fault.ramp ?? 0) > untilUs,
+    ) ||
+    clientGroupsOf(document).some(({ workload }) => {
+      const { rate, until = Infinity } = workload as { rate?: number | RateCurve; until?: number };
+      return (
+        typeof rate === "object" &&
+        until > untilUs &&
+        peakRate(rate, untilUs, until) > (1 + MAX_BIAS) * peakRate(rate, 0, untilUs)
+      );
+    });
+  return isRamping ? "the run ends before its load ramp does" : undefined;
+}
+
 /** Describes an unfinished load ramp, or a warm cache that is still losing entries to invalidations. */
-function describeRisingLoad({ document }: Scenario, { cluster }: Run): string | undefined {
-  const isRamping = document.faults.some(
-    (fault) =>
-      "load" in fault && !fault.disabled && meanUs(fault.at) + (fault.ramp ?? 0) > cluster.spec.untilUs,
-  );
-  if (isRamping) return "the run ends before its load ramp does";
+function describeRisingLoad(scenario: Scenario, { cluster }: Run): string | undefined {
+  const { document } = scenario;
+  const ramp = describeRamp(scenario, cluster.spec.untilUs);
+  if (ramp !== undefined) return ramp;
   const warm = systemsOf(document).filter(
     ({ program, settings }) => (program.forwarding?.initialEntries?.(settings.options) ?? 0) > 0,
   );

@@ -22,8 +22,8 @@ import { drain, followUp } from "./recovery/follow-up.ts";
 import {
   discardsOf,
   fillingCache,
-  pendingChange,
   spentReserve,
+  unfinishedChange,
   type Discards,
 } from "./recovery/recovery-evidence.ts";
 import { latencyBreakdownMetrics, outcomesOfRun } from "./operation-metrics.ts";
@@ -323,13 +323,7 @@ export function findTransient(
 /** Describes the scaling that makes a run's cost a poor estimate of a month's. */
 function findScaling(request: MetricRequest, run: RunView): string | undefined {
   if (!findMetric(request.name)!.needsPrices || !canChange(request)) return undefined;
-  const change = pendingChange(run.cluster, undefined, false);
-  const [unsettled] = run.cluster.nodes.flatMap(
-    ({ status, program, state }) => (status === "up" && program.recovery?.unsettledSize?.(state)) || [],
-  );
-  return (
-    findCostDrift(viewOf(request, run)) ?? (change?.isBlocked === false ? change.description : unsettled)
-  );
+  return findCostDrift(viewOf(request, run)) ?? unfinishedChange(run.cluster);
 }
 
 /**

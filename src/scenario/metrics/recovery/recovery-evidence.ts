@@ -1484,6 +1484,15 @@ export function pendingReaction(
   return timer === undefined ? delayedMessage(cluster, faultEndUs, names) : `${timer} ${MAY_BE_UNRELATED}`;
 }
 
+/** Describes a rollout or a resizing that will proceed after the end of a run, including an autoscaler's first one. */
+export function unfinishedChange(cluster: Cluster): string | undefined {
+  const change = pendingChange(cluster, undefined, false);
+  if (change?.isBlocked === false) return change.description;
+  return cluster.nodes.flatMap(
+    ({ status, program, state }) => (status === "up" && program.recovery?.unsettledSize?.(state)) || [],
+  )[0];
+}
+
 /** Describes a change that a running controller has not finished, such as a rollout. */
 export function pendingChange(
   { nodes }: Cluster,
