@@ -462,7 +462,10 @@ describe("short runs", () => {
     ],
     [
       "an autoscaler",
-      systemOf("db: { replicas: 6, maxReplicas: 6, serviceTime: 1ms, autoscale: { target: 80% } }", "calls: db"),
+      systemOf(
+        "db: { replicas: 6, maxReplicas: 6, serviceTime: 1ms, autoscale: { target: 80% } }",
+        "calls: db",
+      ),
       "first decision",
     ],
     [

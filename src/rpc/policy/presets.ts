@@ -310,7 +310,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
   },
   "rate-limiter-flexible": {
     library: "rate-limiter-flexible",
-    versions: ["11.6.2"],
+    versions: ["11.6.2", "11.10.0"],
     policy: { rateLimit: { algorithm: "fixed-window" } },
   },
 };

@@ -325,7 +325,8 @@ describe("under random ring changes, crashes and partitions", () => {
         options,
         changes,
         fc.array(outage, { maxLength: 5 }),
-        (chosen, ...faults) => {
+        (chosen, ringChanges, outages) => {
+          const faults = [ringChanges, outages];
           const result = run({
             options: chosen,
             network: { latency: "1ms..3ms", duplicate: commands.length === 2 ? 0 : 0.05 },
