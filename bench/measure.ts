@@ -117,6 +117,7 @@ async function serve(work: () => unknown): Promise<never> {
     process.send!((cpuMs() - startMs) / 1000);
     sink.length = 0;
   });
+  process.once("disconnect", () => process.exit(0));
   process.send!(0);
   return new Promise(() => undefined);
 }
