@@ -180,7 +180,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       ...(this.#plan.omitted.length === 0
         ? []
         : [
-            `The capacity is an estimate that omits ${formatList(this.#plan.omitted)}, and the threshold is searched only below it.`,
+            `The search ends at the capacity, which is an estimate. It omits: ${formatList(this.#plan.omitted)}.`,
           ]),
       ...(this.#plan.rates.length > 1
         ? ["Each load is the total of all client groups, in their recorded proportions."]

@@ -89,6 +89,8 @@ export const UNLIMITED = 10_000;
 /** The name of the pool that stands for a lock. Other pools are named after services or endpoints. */
 const LOCK = "entry-lock";
 const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
+const TRANSACTION =
+  "the scenario releases a connection between calls, so its capacity is too high if a transaction holds it";
 const BYPASS = "its requests wait for a slot only in the scenario";
 const LATE_ENDS = "spans go on long after the response, and callers wait for that time only in the scenario";
 /** With a larger fraction of a service's spans missing, its limit can be higher than it seems. */
@@ -376,7 +378,20 @@ class ModelBuilder {
     const { imbalance, ...replicas } = replicasOf(requests);
     this.#noteDeviations(service, limit, imbalance);
     if (replicas.value !== 1 || replicas.basis !== "measured") findings.set("replicas", replicas);
-    const concurrency = this.#concurrencyOf(service, limit);
+    const transactional = endpointsOf([service]).filter((one) => this.#mayHoldConnection(one));
+    const found = this.#concurrencyOf(service, limit);
+    const isPoolSize = Array.from(this.#pools.get(service)?.values() ?? []).some(
+      (pool) => pool.limit.atLeast === found.value,
+    );
+    const concurrency: Finding =
+      transactional.length > 0 && isPoolSize
+        ? {
+            value: found.value,
+            basis: "assumed",
+            detail: "the waits can also be for a pool of that size",
+            alternative: UNLIMITED,
+          }
+        : found;
     findings.set("concurrency", concurrency);
     if (limit.isLifo)
       findings.set("queueDiscipline", measured("lifo", "the latest arrivals were served first"));
@@ -460,6 +475,7 @@ class ModelBuilder {
       const value = readOnly === undefined ? (single ?? body) : { readOnly, ...(single ?? { steps: body }) };
       const noted = [
         ...(hasRisingErrors ? [RISING_ERRORS] : []),
+        ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),
         ...(queue !== limit && queue?.isLifo === true
@@ -480,6 +496,22 @@ class ModelBuilder {
         addToGroup(this.#caveats, caveat, `${this.#names.get(service)!}.${this.#names.get(endpoint)!}`);
     }
     return findings;
+  }
+
+  /** Returns whether requests often make one call after another through the same pool. */
+  #mayHoldConnection({ service, requests }: Endpoint): boolean {
+    const pools = this.#pools.get(service);
+    if (pools === undefined) return false;
+    const reusing = requests.filter(({ calls }) => {
+      const pooled = calls.filter((call) => isSynchronous(call) && pools.has(call.endpoint.service));
+      return pooled.some(
+        (call, at) =>
+          at > 0 &&
+          call.endpoint.service === pooled[0]!.endpoint.service &&
+          call.sentUs >= pooled[0]!.receivedUs,
+      );
+    });
+    return 10 * reusing.length > requests.length;
   }
 
   /** Returns why the service times behind a limit are not measured, if they are not. */

@@ -890,3 +890,20 @@ it("gives a lower bound for the limit of a service that lost spans", async () =>
   );
   expect(text).toMatch(/concurrency: [34] # lower bound: server spans are missing/);
 });
+
+it("does not measure the steps of a request that can hold a connection between two calls", async () => {
+  const acquire = slots(3);
+  const { text } = await importedSpans(
+    traces(2_000, 16, (t, _, random) => {
+      const [first, second] = [workOf(random) / 2, workOf(random) / 2];
+      const start = acquire(t + 20, first + 50 + second);
+      const spans = [
+        [start, first],
+        [start + first + 50, second],
+      ].map(([from, ms]) => call("web", db(from! + 1, from! + ms! - 1)));
+      return web(t, start + first + second + 80, spans);
+    }),
+  );
+  expect(text).toMatch(/home:.*# assumed.*a transaction holds it/);
+  expect(text).not.toMatch(/concurrency: 3 # measured/);
+});

@@ -145,7 +145,7 @@ function ask(system: ImportedSystem, ranking: RankedAssumptions): Promise<Import
       const before: ImportedSystem = current;
       current = await prompt(
         `\n${describe(system, setting, effect).join("\n")}`,
-        "The real value (Enter to skip)",
+        "The real value, in the same form (Enter to skip)",
         (text) => (text === "" ? ok(before) : answer(before, setting, text, "")),
       );
       if (current === undefined) break;
