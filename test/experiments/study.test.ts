@@ -477,6 +477,23 @@ describe("short runs", () => {
       ),
       "rollout",
     ],
+    [
+      "a lease",
+      systemOf(
+        "db: { serviceTime: 1ms, lease: { call: meta, ttl: 60s, renewInterval: 20s } }, meta: {}",
+        "calls: db",
+        "faults: [{ at: 1s, crash: meta }]",
+      ),
+      "lease",
+    ],
+    [
+      "a delivery delay",
+      systemOf(
+        `q: { program: queue, consumer: db, deliveryDelay: 30s }, ${DB}`,
+        "calls: q, mix: { write: 1 }",
+      ),
+      "only after 30s",
+    ],
   ])("do not confirm an availability with %s", async (_, system, reason) => {
     const [outcome] = column(await run("\n  seeds: 2\n  require: metric(availability) > 99%", system));
     expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining(reason)]);
@@ -527,6 +544,16 @@ describe("short runs", () => {
     const system = systemOf(DB, "calls: db", "faults: [{ at: 9.5s, crash: db }]");
     const result = await run("\n  seeds: 2\n  require: not (metric(availability) < 80%)", system);
     expect(column(result)[0]!.status).toBe("unknown");
+  });
+
+  it("still miss a fixed cost with a fault", async () => {
+    const system = systemOf(DB, "calls: db", "faults: [{ at: 1s, crash: db, for: 1s }]").replace(
+      "millionRequests: { db: 0.01 }",
+      "replicaHour: 1",
+    );
+    expect(column(await run("\n  seeds: 2\n  require: metric(cost) < 100", system))[0]!.status).toBe(
+      "missed",
+    );
   });
 
   it("do not confirm a cost if the clients start late", async () => {

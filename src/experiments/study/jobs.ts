@@ -112,6 +112,7 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     const final =
       objective && report.measurements![measuredObjectives.indexOf(finals.get(objective)!)]?.value;
     const isMissedAtEnd =
+      result?.verdict === "valid" &&
       typeof final === "number" &&
       (criterion.isHigherBetter ? final < criterion.limit! : final > criterion.limit!);
     const requests = objective

@@ -30,6 +30,7 @@ export function whyShortForRequests(scenario: Scenario, run: Run): string | unde
     describeRisingLoad(scenario, run) ??
     unfinishedChange(run.cluster) ??
     describeLateFault(scenario) ??
+    describeLongDelay(scenario) ??
     describeColdQueue(scenario, run.cluster.spec.untilUs)
   );
 }
@@ -87,6 +88,25 @@ export function describeRareFailures({ document, untilUs }: Scenario, seed: stri
     );
   });
   return rare && `the run is too short for the random failures of "${rare.name ?? "cluster"}"`;
+}
+
+/** Describes a delivery delay, or in a run with faults a lease, that can postpone failures beyond the end of a run. */
+function describeLongDelay({ document, untilUs }: Scenario): string | undefined {
+  const lastFaultUs = document.faults.reduce(
+    (us, { at, disabled }) => (disabled ? us : Math.max(us, meanUs(at))),
+    -Infinity,
+  );
+  return systemsOf(document).flatMap(({ name, settings }) => {
+    const { deliveryDelay = 0, lease } = settings.options as {
+      deliveryDelay?: number;
+      lease?: { ttl: number };
+    };
+    if (deliveryDelay > untilUs / 2)
+      return `"${name}" delivers messages only after ${formatDuration(deliveryDelay)}`;
+    return lease !== undefined && lastFaultUs + lease.ttl > untilUs
+      ? `the lease of "${name}" lasts ${formatDuration(lease.ttl)}, so it can hide a fault until after the run`
+      : [];
+  })[0];
 }
 
 /** Describes a fault that continues after the run, but that the run covers too briefly to average over. */

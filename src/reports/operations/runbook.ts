@@ -258,7 +258,7 @@ async function entrySection(
 function describeRecovery({ recovery, recoveredUs, onsetUs = 0, untilUs }: FailureStudy): string {
   if (recovery === undefined) return "The run has no verdict on recovery.";
   if (recovery.kind === "inconclusive")
-    return `Recovery is inconclusive: ${recovery.reason.replace(/\.$/, "")}.`;
+    return `Recovery is inconclusive: ${recovery.reason.replaceAll(/`|\.$/g, "")}.`;
   return recovery.kind === "recovered"
     ? `The system is back to normal ${formatTime(recoveredUs! - onsetUs)} after the failure begins.`
     : `The system has not recovered ${formatTime(untilUs - onsetUs)} after the failure begins.`;

@@ -194,7 +194,7 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
   // One run can show a trend by chance.
   const reasonOfMost = (reasons: readonly (string | undefined)[]): string | undefined => {
     const given = reasons.filter((reason) => reason !== undefined);
-    return 2 * given.length > reasons.length ? given[0]!.replace(/\.$/, "") : undefined;
+    return 2 * given.length > reasons.length ? given[0]!.replaceAll(/`|\.$/g, "") : undefined;
   };
   const tooShort = isUndersampled
     ? "they have too few random failures"
