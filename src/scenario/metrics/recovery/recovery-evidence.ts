@@ -1494,7 +1494,7 @@ export function unfinishedChange(cluster: Cluster): string | undefined {
 }
 
 /** Describes a change that a running controller has not finished, such as a rollout. */
-export function pendingChange(
+function pendingChange(
   { nodes }: Cluster,
   names: ReadonlySet<string> | undefined,
   isStalled: boolean,
