@@ -299,9 +299,9 @@ export function findLimitBeforeSpans(
   if (!isConsumer) return limit;
   if (!limit.isReached) {
     const waitUs = mean(calls.map(delayOf)) - transitUs;
-    const isOutlier =
+    const isLong =
       waitUs > Math.max(MIN_BROKER_WAIT * mean(calls.map(durationOf)), 2 * (HANDOFF_US + toleranceUs));
-    return calls.length >= MIN_MESSAGES && isOutlier ? { ...limit, brokerWaitUs: waitUs } : limit;
+    return calls.length >= MIN_MESSAGES && isLong ? { ...limit, brokerWaitUs: waitUs } : limit;
   }
   // Behind a lasting backlog, any limit explains the waits. The spans then show how many workers were busy.
   const [busy] = sortedOf(
