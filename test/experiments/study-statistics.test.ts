@@ -27,10 +27,11 @@ function analyze(values: readonly (readonly (readonly number[])[])[], limit?: nu
   const cells = values.map((candidate) => {
     const runs = candidate[0]!.map((_, seed) => ({
       fingerprint: "",
+      untilUs: 1,
       checks: {},
       observations: candidate.map((bySeed) => observe(bySeed[seed]!)),
     }));
-    return [{ runs, perturbed: [] }];
+    return [{ runs, longRuns: [], perturbed: [] }];
   });
   return analyzeStudy(plan, cells, 0.95);
 }

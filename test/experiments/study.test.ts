@@ -110,6 +110,12 @@ describe("requirements", () => {
       /needs 2995/,
     ],
     ["an availability has too few requests", "require: metric(availability) > 99.99%", /needs 29956/],
+    ["a negated limit has too few requests", "require: not (metric(error-rate) > 0.01%)", /needs 29956/],
+    [
+      "an alternative has too few requests",
+      "require: metric(latency mean) < 1ms or metric(availability) > 99.99%",
+      /needs 29956/,
+    ],
     [
       "a run stops at a limit",
       "with: { run.limits.events: 100 }, require: metric(availability) > 99%",
@@ -454,11 +460,11 @@ describe("short runs", () => {
       systemOf(DB, "calls: db", "faults: [{ at: 2s, load: users, to: 9000/s, ramp: 10min }]"),
       "load ramp",
     ],
-    ["a rate curve", systemOf(DB, "calls: db").replace("100/s", "[[0s, 10/s], [200s, 9000/s]]"), "load ramp"],
+    ["a rate curve", systemOf(DB, "calls: db").replace("100/s", "[[0s, 10/s], [1h, 9000/s]]"), "load ramp"],
     [
       "a repeating fault",
-      systemOf(DB, "calls: db", "faults: [{ at: 1s, every: 4s, pause: db, for: 1ms }]"),
-      "repeats every 4s",
+      systemOf(DB, "calls: db", "faults: [{ at: 1s, every: 40s, pause: db, for: 50ms }]"),
+      "repeats every 40s",
     ],
     [
       "an autoscaler",
@@ -466,7 +472,7 @@ describe("short runs", () => {
         "db: { replicas: 6, maxReplicas: 6, serviceTime: 1ms, autoscale: { target: 80% } }",
         "calls: db",
       ),
-      "first decision",
+      "recommends fewer replicas",
     ],
     [
       "a rollout",
@@ -475,12 +481,12 @@ describe("short runs", () => {
         "calls: db",
         "faults: [{ at: 5s, deploy: db, version: v2 }]",
       ),
-      "rollout",
+      "not from 10 s on in a run of 100 s",
     ],
     [
       "a lease",
       systemOf(
-        "db: { serviceTime: 1ms, lease: { call: meta, ttl: 60s, renewInterval: 20s } }, meta: {}",
+        "db: { serviceTime: 1ms, lease: { call: meta, ttl: 10min, renewInterval: 200s } }, meta: {}",
         "calls: db",
         "faults: [{ at: 1s, crash: meta }]",
       ),
@@ -489,10 +495,31 @@ describe("short runs", () => {
     [
       "a delivery delay",
       systemOf(
-        `q: { program: queue, consumer: db, deliveryDelay: 30s }, ${DB}`,
+        `q: { program: queue, consumer: db, deliveryDelay: 5min }, ${DB}`,
         "calls: q, mix: { write: 1 }",
       ),
-      "only after 30s",
+      "only after 300s",
+    ],
+    [
+      "a memory leak",
+      systemOf(
+        "db: { serviceTime: 1ms, memory: { limit: 100MB, leakPerRequest: 20kB } }",
+        "calls: db, policy: { timeout: 100ms }",
+      ),
+      "not from 10 s on in a run of 100 s",
+    ],
+    [
+      "random failures whose rare overlaps it cannot show",
+      systemOf(
+        "db: { replicas: 3, serviceTime: 1ms, failures: { mtbf: 20s, mttr: 1s } }",
+        "calls: db, policy: { timeout: 20ms, retry: { maxAttempts: 9 } }",
+      ),
+      "299 times the `mttr`",
+    ],
+    [
+      "a limit that only a long run exceeds",
+      systemOf(DB, "calls: db").replace("until: 10s", "until: 10s, limits: { events: 20000 }"),
+      "a run of 100 s could not confirm it",
     ],
   ])("do not confirm an availability with %s", async (_, system, reason) => {
     const [outcome] = column(await run("\n  seeds: 2\n  require: metric(availability) > 99%", system));
@@ -504,13 +531,78 @@ describe("short runs", () => {
     expect(column(result)[0]!.status).toBe("met");
   });
 
+  // In the long term, 100 writes per second cost 2.63 per month.
   it.each([
-    "s: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 30s }",
-    "s: { program: queue, consumer: db, deliveryDelay: 5s }",
-  ])("do not confirm a cost with the deferred work of %s", async (service) => {
-    const system = systemOf(`${service}, ${DB}`, "calls: s, keys: 1000, mix: { write: 1 }");
-    const [outcome] = column(await run("\n  seeds: 2\n  require: metric(cost) < 100", system));
-    expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining("defers work")]);
+    ["program: cache, calls: db, writePolicy: write-behind, flushInterval: 5min", 2, "unknown"],
+    ["program: queue, consumer: db, deliveryDelay: 5s", 2, "unknown"],
+    ["program: queue, consumer: db, deliveryDelay: 5s", 3, "met"],
+  ])("with the deferred work of { %s } give a cost limit of %d as %s", async (service, limit, status) => {
+    const system = systemOf(`s: { ${service} }, ${DB}`, "calls: s, keys: 100000, mix: { write: 1 }");
+    const [outcome] = column(await run(`\n  seeds: 2\n  require: metric(cost) < ${limit}`, system));
+    expect(outcome!.status).toBe(status);
+  });
+
+  it("are shown beside the value of long runs, if that differs", async () => {
+    const system = systemOf(
+      `q: { program: queue, consumer: db }, ${DB}`,
+      "calls: q, mix: { write: 1 }, arrivals: constant",
+    );
+    const [prompt, delayed] = column(
+      await run(
+        "\n  seeds: 3\n  candidates: { prompt: {}, delayed: { services.q.deliveryDelay: 5s } }\n  minimize: cost",
+        system,
+      ),
+    );
+    expect(prompt!.long!.differs).toBe(false);
+    expect(delayed!.estimate!.value).toBeCloseTo(0.5 * 2.628, 1);
+    expect(delayed!.long).toMatchObject({ differs: true, value: expect.closeTo(0.95 * 2.628, 1) });
+  });
+
+  it.each([
+    ["", "unknown"],
+    [" to 10s", "missed"],
+    [" from 5s", "met"],
+  ])("with a cold cache give metric(latency mean%s) < 10ms as %s", async (span, status) => {
+    const system = systemOf(
+      "cache: { program: cache, calls: db }, db: { concurrency: 999, serviceTime: 500ms }",
+      "calls: cache, keys: 20, mix: { read: 1 }, policy: {}",
+    ).replace("calls: db", "calls: db, policy: {}");
+    const result = await run(`\n  seeds: 3\n  require: metric(latency mean${span}) < 10ms`, system);
+    expect(column(result)[0]!.status).toBe(status);
+  });
+
+  it("still miss a requirement that an incident breaks, although a long run dilutes it", async () => {
+    const system = systemOf(
+      DB,
+      "calls: db, policy: { timeout: 100ms }",
+      "faults: [{ at: 2s, crash: db, for: 2s }]",
+    );
+    const [outcome] = column(await run("\n  seeds: 3\n  require: metric(availability) > 90%", system));
+    expect(outcome).toMatchObject({
+      status: "missed",
+      long: { differs: false, value: expect.closeTo(0.98, 2) },
+    });
+  });
+
+  it.each([
+    ["equal", "services.db.serviceTime: 1ms"],
+    ["worse", "services.db.errorRate: 0.2%"],
+  ])("do not let a design that leaks memory dominate one that is %s at first", async (_, setting) => {
+    const leaking =
+      "services.db.memory: { limit: 100MB, leakPerRequest: 50kB }, services.db.serviceTime: 500us";
+    const result = await run(
+      `\n  seeds: 3\n  candidates: { leaking: { ${leaking} }, sound: { ${setting} } }\n  maximize: availability\n  minimize: service-time`,
+      systemOf(DB, "calls: db, policy: { timeout: 100ms }").replace(/prices.*/, ""),
+    );
+    expect(column(result)[1]!.versusBest).toMatchObject({ order: "unknown", isContradicted: true });
+    expect(result.candidates[1]!.dominatedBy).toEqual([]);
+  });
+
+  it("do not apply a limit on a count to a longer period", async () => {
+    // About 20 requests fail in 10 s.
+    const system = systemOf("db: { serviceTime: 1ms, errorRate: 2% }", "calls: db, policy: {}");
+    const result = await run("\n  seeds: 3\n  require: metric(requests-failed) < 50", system);
+    expect(column(result)[0]!.status).toBe("met");
   });
 
   it.each([
@@ -560,7 +652,7 @@ describe("short runs", () => {
     const [outcome] = column(
       await run("\n  seeds: 2\n  require: metric(cost) < 2", systemOf(DB, "calls: db, from: 5s")),
     );
-    expect([outcome!.status, outcome!.reason]).toEqual(["unknown", expect.stringContaining("starts at 5s")]);
+    expect(outcome).toMatchObject({ status: "unknown", reason: expect.stringContaining("cost) is 2.6") });
   });
 
   it("do not rule out a cache that is still filling", async () => {

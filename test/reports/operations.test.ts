@@ -366,8 +366,25 @@ describe("a run that is too short", () => {
         client("calls: jobs, rate: 20/s, mix: { write: 1 }"),
       ).replace("until: 2s", "until: 20s"),
     ],
+    [
+      "a memory leak",
+      small(
+        "api: { serviceTime: 1ms, memory: { limit: 100MB, leakPerRequest: 200kB } }",
+        client("calls: api, rate: 100/s"),
+      ),
+    ],
   ])("does not confirm an SLO that %s breaks later", async (_, yaml) => {
     expect(await textOf("slo", yaml)).toMatch(/do not decide whether users.* do not represent a month/);
+  });
+
+  it("does not charge a month with the bad requests of a warm-up", async () => {
+    const yaml = small(
+      "cache: { program: cache, calls: db }, db: { concurrency: 999, serviceTime: 100ms }",
+      "users: { calls: cache, rate: 100/s, keys: 10, mix: { read: 1 }, policy: {}, slo: { target: 99%, latency: 20ms } }",
+    );
+    expect(await textOf("slo", yaml)).toMatch(
+      /do not decide whether users.* in a run of 20 s, 100% of the requests after 2 s are good/,
+    );
   });
 
   it("does not reject an action whose runs end before the recovery is confirmed", async () => {
@@ -402,7 +419,7 @@ run: { until: 20s }`;
     ).replace("until: 2s", "until: 30s")}faults: [{ at: 10s, crash: db }]`;
     expect(await textOf("runbook", yaml)).toMatch(/none is known to cause[^]*but may later/);
     expect(await textOf("slo", yaml)).toContain(
-      "uses at least 0% of its monthly error budget, and may use more",
+      "uses at least 0% of its monthly error budget, and may use more later: in a run of 5 min, the faults add 2,",
     );
   });
 });

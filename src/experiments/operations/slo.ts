@@ -15,13 +15,21 @@ import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { describeRamp } from "../study/short-run.ts";
-import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+import {
+  LONG_RUN_FACTOR,
+  longRunSetting,
+  parseVariant,
+  type SweepSet,
+  type SweepSource,
+} from "../sweep/sweep.ts";
 import { measuring, parseLoaded, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
 
 export interface SloJob {
   readonly seed: string;
   /** Whether to remove the faults and the changes in traffic, except those that are part of normal operation. */
   readonly isNormal: boolean;
+  /** Requests a run that lasts `LONG_RUN_FACTOR` times the scenario's duration. */
+  readonly isLong?: true;
 }
 
 export interface SloRun {
@@ -56,7 +64,7 @@ export interface SloRun {
 
 const STEPS = 100;
 
-export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Parsed<SloRun> {
+export function runSloJob(source: SweepSource, { seed, isNormal, isLong }: SloJob): Parsed<SloRun> {
   const original = parseLoaded(source, "an SLO report");
   if (!original.ok) return original;
   const steady = steadyGroupsOf(original.value);
@@ -75,7 +83,8 @@ export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Pars
   const removal = [...removalOf(incidents), ...withoutTimedRules(original.value)];
   const set = isNormal ? removal : [];
   const metrics = BURN_ALERTS.map(({ name }) => `time-to-detect ${name}`);
-  const parsed = parseVariant(source, [...set, ...measuring(metrics)]);
+  const longer = isLong ? [longRunSetting(LONG_RUN_FACTOR * original.value.untilUs)] : [];
+  const parsed = parseVariant(source, [...set, ...longer, ...measuring(metrics)]);
   if (!parsed.ok) return parsed;
   const { untilUs, document } = parsed.value;
   const run = runToEnd(parsed.value, seed);

@@ -8,6 +8,7 @@ import {
   compareOutcomes,
   elasticityOf,
   isNoWorse,
+  MIN_EFFECT,
   outcomeOf,
   perComparison,
   type Comparison,
@@ -18,6 +19,8 @@ import type { Perturbation, StudyCandidate, StudyPlan } from "./plan.ts";
 /** The runs of one cell, and of both values of each of its perturbations, by seed. */
 export interface CellRuns {
   readonly runs: StudyRun[];
+  /** The runs that test whether the results hold in the long term. */
+  readonly longRuns: StudyRun[];
   readonly perturbed: readonly (readonly [low: StudyRun[], high: StudyRun[]])[];
 }
 
@@ -75,9 +78,6 @@ export interface CriterionEffect {
   readonly elasticity?: SampleMean | undefined;
 }
 
-/** A smaller relative change is not reported as an effect, even if it is significant. */
-const MIN_EFFECT = 0.01;
-
 /** @param cells - The runs by candidate and quality scenario. Each configuration has `seeds` runs, at least one. */
 export function analyzeStudy(
   plan: StudyPlan,
@@ -88,9 +88,11 @@ export function analyzeStudy(
     criteria.map((criterion, index) => ({ column: { ...criterion, scenario }, index })),
   );
   const columns = places.map(({ column }) => column);
-  const outcomeAt = (at: number, runs: readonly StudyRun[]): Outcome =>
-    outcomeOf(columns[at]!, runs, places[at]!.index, confidence);
-  const matrix = cells.map((row) => columns.map(({ scenario }, at) => outcomeAt(at, row[scenario]!.runs)));
+  const outcomeAt = (at: number, runs: readonly StudyRun[], longRuns: readonly StudyRun[] = []): Outcome =>
+    outcomeOf(columns[at]!, { runs, longRuns }, places[at]!.index, confidence);
+  const matrix = cells.map((row) =>
+    columns.map(({ scenario }, at) => outcomeAt(at, row[scenario]!.runs, row[scenario]!.longRuns)),
+  );
   const acrossColumns = perComparison(confidence, columns.length);
   const compare = (at: number, reference: number, other: number, level: number): Comparison =>
     compareOutcomes(columns[at]!, matrix[reference]![at]!, matrix[other]![at]!, level);
@@ -114,7 +116,7 @@ export function analyzeStudy(
   const isUnsettled = matrix.map(
     (outcomes) =>
       outcomes.every(({ status }) => status !== "missed") &&
-      outcomes.some(({ observations }) => observations.every(({ transient }) => transient !== undefined)),
+      outcomes.some(({ transient }) => transient !== undefined),
   );
   const isFallingBehind = (candidate: number): boolean =>
     cells[candidate]!.some(({ runs }) => runs.every(({ growingBacklog }) => growingBacklog !== undefined));

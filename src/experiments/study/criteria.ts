@@ -1,10 +1,14 @@
 /** The criteria by which a quality scenario evaluates designs: its requirements, and its metrics without a limit. */
-import { isDeepEqual, literalNumber, withoutKeys } from "../../base/index.ts";
+import { isDeepEqual, literalNumber, referencesIn, withoutKeys } from "../../base/index.ts";
 import {
   argumentsToClauses,
   boundedBelow,
+  checksReferencedBy,
+  findMetric,
   isBooleanMetric,
+  isDelayed,
   isFractionMetric,
+  isOpenEnded,
   maxOfMetric,
   metricNameOf,
   toClaimUnits,
@@ -24,6 +28,10 @@ export interface Criterion {
   readonly isHigherBetter: boolean;
   /** The required limit, in the metric's unit. */
   readonly limit?: number;
+  /** Set if it is about the long term, so that long runs must confirm it. */
+  readonly isLongTerm?: true;
+  /** The comparisons of a metric with a limit in a compound requirement, such as `a or b`. */
+  readonly parts?: readonly Criterion[];
 }
 
 /** A criterion, with what a run needs to evaluate it. */
@@ -31,6 +39,8 @@ export interface ParsedCriterion {
   readonly criterion: Criterion;
   readonly claim?: Claim;
   readonly objective?: Objective;
+  /** The objectives of `criterion.parts`. */
+  readonly parts?: readonly Objective[];
 }
 
 /**
@@ -56,8 +66,20 @@ export function criteriaOf({ claims, metrics }: Scenario, maximized: readonly st
     (one.claim === undefined &&
       one.criterion.isHigherBetter === other.criterion.isHigherBetter &&
       isDeepEqual(one.objective!.request, withoutKeys({ ...other.objective?.request }, ["text"])));
-  return [...requirements, ...objectives].filter(
-    (one, index, all) => !all.slice(0, index).some((earlier) => repeats(one, earlier)),
+  return [...requirements, ...objectives]
+    .filter((one, index, all) => !all.slice(0, index).some((earlier) => repeats(one, earlier)))
+    .map((one) => (isLongTerm(one) ? { ...one, criterion: { ...one.criterion, isLongTerm: true } } : one));
+}
+
+/** A total grows with the length of a run, so only a limit of 0 on it means the same in a longer one. */
+function isLongTerm({ criterion, claim, objective }: ParsedCriterion): boolean {
+  if (claim === undefined) return isDelayed(objective!.request);
+  if (objective === undefined)
+    return isOpenEnded(claim) || referencesIn(claim.expression).length === checksReferencedBy([claim]).length;
+  const { name, toUs } = objective.request;
+  return (
+    isOpenEnded(claim) ||
+    (criterion.limit === 0 && toUs === undefined && findMetric(name)!.readsRecovery !== true)
   );
 }
 
@@ -83,8 +105,24 @@ function parseRequirement(claim: Claim, bounded: Objective["bounded"]): ParsedCr
     .replaceAll(/metric\(([^()]*)\)/g, (_, text: string) => metricText(text))
     .replace(/^recovered == 1$/, "recovered")
     .replaceAll(/check\(([^()]*)\)\s*==\s*valid/g, "$1");
-  const passOrFail = { criterion: { label, isRequired: true, isHigherBetter: true }, claim };
-  if (expression.kind !== "binary") return passOrFail;
+  const parts = operandsOf(expression)
+    .map((operand) => parseRequirement({ ...claim, expression: operand }, bounded))
+    .flatMap(({ criterion, objective, parts: nested = [] }) =>
+      objective === undefined
+        ? nested.map((one, at) => [criterion.parts![at]!, one] as const)
+        : [[criterion, objective] as const],
+    );
+  const passOrFail = {
+    criterion: {
+      label,
+      isRequired: true,
+      isHigherBetter: true,
+      ...(parts.length > 0 && { parts: parts.map(([part]) => part) }),
+    },
+    claim,
+    parts: parts.map(([, objective]) => objective),
+  };
+  if (expression.kind !== "binary" || parts.length > 0) return passOrFail;
   const { operator, left, right } = expression;
   const [side, bound] =
     left.kind === "reference" ? [left, literalNumber(right)] : [right, literalNumber(left)];
@@ -102,6 +140,13 @@ function parseRequirement(claim: Claim, bounded: Objective["bounded"]): ParsedCr
   };
 }
 
+/** Returns the operands of `and`, `or` or `not`. */
+function operandsOf(expression: Claim["expression"]): Claim["expression"][] {
+  if (expression.kind === "not") return [expression.of];
+  const isLogical = expression.kind === "binary" && ["and", "or"].includes(expression.operator);
+  return isLogical ? [expression.left, expression.right] : [];
+}
+
 /** Converts the arguments of `metric(…)` to an entry of `metrics`. */
 function metricText(argumentText: string): string {
   return argumentsToClauses({ argumentText, argumentOffset: 0 }).trim().replaceAll(/\s+/g, " ");
@@ -116,12 +161,17 @@ export function isBinary({ metric }: Criterion): boolean {
  * Returns whether a requirement limits an average over requests or time, of which each run is only an estimate. A limit
  * on anything else, such as a count or a maximum, is violated by a single run. So is a limit of 0 or 100%.
  */
-export function limitsAverage({ metric, limit }: Criterion): boolean {
-  if (metric === undefined || limit === 0 || limit === maxOfMetric(metric)) return false;
+export function limitsAverage(criterion: Criterion): boolean {
+  return criterion.limit !== 0 && criterion.limit !== maxOf(criterion) && isAverage(criterion);
+}
+
+/** Returns whether a criterion's metric is an average over requests or time, which does not grow with a run's length. */
+export function isAverage({ metric }: Criterion): boolean {
   return (
-    isFractionMetric(metric) ||
-    unitOfMetric(metric) === "per s" ||
-    /( (mean|sd|p[\d.]+)$|\bcost\b)/.test(metricNameOf(metric))
+    metric !== undefined &&
+    (isFractionMetric(metric) ||
+      unitOfMetric(metric) === "per s" ||
+      /( (mean|sd|p[\d.]+)$|\bcost\b)/.test(metricNameOf(metric)))
   );
 }
 

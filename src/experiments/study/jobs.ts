@@ -1,24 +1,35 @@
 /** The jobs of a study: one that plans it, and one for each run. */
-import { formatInstant, ok, recordOf, referencesIn, type InputError, type Result } from "../../base/index.ts";
+import { ok, recordOf, referencesIn, type InputError, type Result } from "../../base/index.ts";
 import {
   boundedBelow,
   checksReferencedBy,
   createRun,
+  delayClaim,
   evaluateRun,
   findMetric,
   findSkippedFaults,
   findUnbilledTraffic,
-  plannedFaults,
+  hasLoadEnded,
+  isDelayed,
+  limitsCount,
   Topology,
   type Measurement,
   type Objective,
   type Scenario,
   type Verdict,
 } from "../../scenario/index.ts";
-import { describeRareFailures, whyShortForCost, whyShortForRequests } from "./short-run.ts";
-import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
-import { criteriaOf, limitsAverage } from "./criteria.ts";
+import { triggersOf } from "../counterfactuals/candidates.ts";
+import { hasLoad } from "../mitigations/jobs.ts";
+import {
+  LONG_RUN_FACTOR,
+  longRunSetting,
+  parseVariant,
+  type SweepSet,
+  type SweepSource,
+} from "../sweep/sweep.ts";
+import { criteriaOf, isAverage, type ParsedCriterion } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
+import { describeRareFailures, repairTimeUs, whyShortForCost, whyShortForRequests } from "./short-run.ts";
 
 export type StudyJob =
   | { readonly kind: "plan"; readonly only: readonly string[] }
@@ -27,6 +38,8 @@ export type StudyJob =
       readonly set: SweepSet;
       readonly seed: string;
       readonly maximized: readonly string[];
+      /** Requests a run that lasts `LONG_RUN_FACTOR` times the scenario's duration. */
+      readonly isLong?: true;
     };
 
 export type StudyOutput = StudyPlan | StudyRun;
@@ -34,16 +47,23 @@ export type StudyOutput = StudyPlan | StudyRun;
 /** One run of one candidate in one quality scenario. */
 export interface StudyRun {
   readonly fingerprint: string;
+  readonly untilUs: number;
   /** One for each criterion. */
   readonly observations: readonly Observation[];
   /** The verdict of each of the scenario's `checks` that applies. */
   readonly checks: Readonly<Record<string, Verdict>>;
-  /** The limit that stopped the run, if any. */
-  readonly exceededLimit?: string;
+  /** Set if the run stopped early, as at a limit. The note of each observation gives the reason. */
+  readonly isUnfinished?: true;
   /** Describes a fault that had no effect. */
   readonly skippedFault?: string;
   /** Describes a backlog that keeps growing, although the requirements hold. */
   readonly growingBacklog?: string;
+  /** Set if no client sends until the end of the run, so that a longer run would add no requests. */
+  readonly hasLoadEnded?: true;
+  /** In a long run, set if a fault or a change in traffic makes its start differ from the rest. */
+  readonly hasIncident?: true;
+  /** The longest mean time to repair of the random failures that continue throughout the run, if there are any. */
+  readonly repairUs?: number;
 }
 
 export interface Observation extends Measurement {
@@ -51,7 +71,15 @@ export interface Observation extends Measurement {
   readonly verdict?: Verdict;
   /** What the run showed, if the requirement did not hold. */
   readonly evidence?: string;
+  /** Set if the verdict is unknown because a longer run could change it. */
+  readonly isUnconfirmed?: true;
+  /** For each of the criterion's `parts`, the number of requests that it is computed from, or null. */
+  readonly partRequests?: readonly (number | null)[];
+  /** In a long run, the same criterion for the time that a normal run does not cover. */
+  readonly later?: Observation & { readonly fromUs: number };
 }
+
+type Report = ReturnType<typeof evaluateRun>;
 
 /** The metrics that are only lower bounds if some traffic is not billed. */
 const TRAFFIC_COSTS = ["cost", "traffic-cost", "cost-per-million-requests"];
@@ -60,75 +88,116 @@ const FIXED_COSTS = ["replica-cost", "storage-cost"];
 
 export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOutput, readonly InputError[]> {
   if (job.kind === "plan") return planStudy(source, job.only);
-  const parsed = parseVariant(source, job.set);
-  if (!parsed.ok) return parsed;
-  const criteria = criteriaOf(parsed.value, job.maximized);
+  const normal = parseVariant(source, job.set);
+  if (!normal.ok) return normal;
+  const criteria = criteriaOf(normal.value, job.maximized);
+  if (job.isLong !== true) return ok(measure(normal.value, criteria, job.seed));
+  const { untilUs } = normal.value;
+  const long = parseVariant(source, [...job.set, longRunSetting(LONG_RUN_FACTOR * untilUs)]);
+  if (!long.ok) return ok(unfinished(criteria, LONG_RUN_FACTOR * untilUs, long.error[0]!.problem));
+  // A limit on a count applies to a period of the normal duration. Other limits use all of the remaining time.
+  const delaysUs = criteria.map((one) => (isCountLimit(one) ? long.value.untilUs - untilUs : untilUs));
+  const delayed = criteria.map((one, at) => delayCriterion(one, delaysUs[at]!));
+  const document = { ...long.value.document, checks: undefined };
+  const run = measure({ ...long.value, document }, [...criteria, ...delayed], job.seed, true);
+  return ok({
+    ...run,
+    observations: criteria.map((_, at) => ({
+      ...run.observations[at]!,
+      later: { ...run.observations[criteria.length + at]!, fromUs: delaysUs[at]! },
+    })),
+    ...(triggersOf(normal.value, job.seed).length > 0 && { hasIncident: true }),
+  });
+}
+
+function isCountLimit({ criterion, claim }: ParsedCriterion): boolean {
+  const isMinimum = criterion.metric !== undefined && criterion.isHigherBetter && !isAverage(criterion);
+  return claim !== undefined && (isMinimum || limitsCount(claim.expression));
+}
+
+function delayCriterion({ criterion, claim, objective }: ParsedCriterion, delayUs: number): ParsedCriterion {
+  const delay = (request: Objective["request"]): Objective["request"] =>
+    isDelayed(request) ? { ...request, fromUs: (request.fromUs ?? 0) + delayUs } : request;
+  return {
+    criterion,
+    ...(claim && { claim: delayClaim(claim, delayUs) }),
+    ...(objective && {
+      objective: {
+        request: delay(objective.request),
+        bounded: [...objective.bounded, ...objective.bounded.map(delay)],
+      },
+    }),
+  };
+}
+
+/** Returns a run without results. */
+function unfinished(criteria: readonly ParsedCriterion[], untilUs: number, note: string): StudyRun {
+  const observations = criteria.map(({ claim }) => ({
+    value: null,
+    note,
+    ...(claim && { verdict: "unknown" as const, evidence: note }),
+  }));
+  return { fingerprint: "", untilUs, observations, checks: {}, isUnfinished: true };
+}
+
+/** @param isLong - Whether to look for effects that are too slow even for this run. No longer run follows it. */
+function measure(
+  parsed: Scenario,
+  criteria: readonly ParsedCriterion[],
+  seed: string,
+  isLong = false,
+): StudyRun {
+  const { untilUs } = parsed;
   const claims = criteria.flatMap(({ claim }) => claim ?? []);
-  const objectives = criteria.flatMap(({ objective }) => objective ?? []);
+  const objectives = criteria.flatMap(({ objective, parts = [] }) => objective ?? parts);
   // Default checks would make every run record its history.
-  const listed = parsed.value.document.checks === undefined ? [] : parsed.value.checks;
+  const listed = parsed.document.checks === undefined ? [] : parsed.checks;
   const checks = Array.from(new Set([...listed, ...checksReferencedBy(claims)]));
-  const finals = finalObjectivesOf(parsed.value, criteria, job.seed);
-  const metrics = [
-    ...parsed.value.metrics,
-    ...Array.from(finals.values(), ({ request }) => ({ ...request, text: "" })),
-  ];
-  const scenario = { ...parsed.value, claims, checks, metrics, violations: [] };
-  const run = createRun(scenario, { seed: job.seed, record: "least", analyzesRecovery: true });
+  const metrics = objectives.map(({ request }) => ({ ...request, text: "" }));
+  const scenario = { ...parsed, claims, checks, metrics, violations: [] };
+  const run = createRun(scenario, { seed, record: "least", analyzesRecovery: true });
   while (run.advance() === "running");
   const { cluster, exceededLimit } = run;
   const fingerprint = cluster.fingerprint();
   if (exceededLimit !== undefined) {
     const note = `the run stopped at its limit of ${exceededLimit}; raise run.limits, or shorten the run`;
-    const observations = criteria.map(({ claim }) => ({
-      value: null,
-      note,
-      ...(claim && { verdict: "unknown" as const, evidence: note }),
-    }));
-    return ok({ fingerprint, observations, checks: {}, exceededLimit });
+    return { ...unfinished(criteria, untilUs, note), fingerprint };
   }
   const document = { ...scenario.document, checks };
-  const measuredObjectives = [...objectives, ...finals.values()];
   const report = evaluateRun({ ...scenario, document, metrics: [] }, cluster, {
     isObjective: true,
     omitsRecovery: true,
     bounded: claims.flatMap(({ expression }) => boundedBelow(expression)),
-    objectives: measuredObjectives,
+    objectives,
   });
+  const measurementOf = (objective: Objective): Measurement =>
+    report.measurements![objectives.indexOf(objective)]!;
   const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
-  const ofRequests = whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, job.seed);
+  const ofRequests = isLong
+    ? (whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, seed))
+    : undefined;
   const { invoke, inFlight } = report.operations;
   const whyShort = (request: Objective["request"]): string | undefined => {
     // A metric with its own end asks about that part of the run, not about the long term.
-    if (request.toUs !== undefined || findMetric(request.name)!.readsRecovery) return undefined;
+    if (!isLong || request.toUs !== undefined || findMetric(request.name)!.readsRecovery) return undefined;
     if (!findMetric(request.name)!.needsPrices) return ofRequests;
     return FIXED_COSTS.includes(request.name)
       ? undefined
       : whyShortForCost(scenario, run, inFlight / invoke, request.fromUs);
   };
-  const observations = criteria.map(({ criterion, claim, objective }): Observation => {
-    const measured = objective && report.measurements![objectives.indexOf(objective)]!;
+  const observations = criteria.map(({ claim, objective, parts = [] }): Observation => {
+    const measured = objective && measurementOf(objective);
     const result = claim && report.claims[claims.indexOf(claim)]!;
-    const final =
-      objective && report.measurements![measuredObjectives.indexOf(finals.get(objective)!)]?.value;
-    const isMissedAtEnd =
-      result?.verdict === "valid" &&
-      typeof final === "number" &&
-      (criterion.isHigherBetter ? final < criterion.limit! : final > criterion.limit!);
     const requests = objective
       ? [objective.request]
       : referencesIn(claim!.expression).flatMap(({ metric }) => metric ?? []);
-    const short =
-      requests.map(whyShort).find(Boolean) ??
-      (isMissedAtEnd
-        ? `it is missed from ${formatInstant(finals.get(objective!)!.request.fromUs!)} on, after the last fault, so a longer run may miss it. Limit its time span with \`from\` and \`to\``
-        : undefined);
+    const short = requests.map(whyShort).find(Boolean);
     if (short !== undefined && (result?.verdict ?? "valid") === "valid")
       return {
         transient: short,
         value: null,
         ...measured,
-        ...(result && { verdict: "unknown", evidence: short }),
+        ...(result && { verdict: "unknown", evidence: short, isUnconfirmed: true }),
       };
     if (
       unbilled !== undefined &&
@@ -144,32 +213,28 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     }
     if (claim === undefined || result === undefined) return measured!;
     // A month repeats the run, which overstates a cost that belongs to the warm-up.
-    const atypical = measured?.value === null ? measured.note : (measured?.transient ?? short);
+    const atypical = measured?.value === null ? measured.note : measured?.transient;
     if (
       result.verdict === "invalid" &&
       atypical !== undefined &&
-      objective !== undefined &&
-      findMetric(objective.request.name)!.needsPrices
+      findMetric(objective!.request.name)!.needsPrices
     )
       return { ...measured!, verdict: "unknown", evidence: `the run is not typical of a month: ${atypical}` };
-    // `check(…) == valid` is false for a check without a verdict, but the run then shows no violation.
-    const undecided = report.checks.find(
-      ({ name, verdict }) =>
-        verdict !== "valid" && verdict !== "invalid" && checksReferencedBy([claim]).includes(name),
-    );
-    const isUndecided = result.verdict === "invalid" && undecided !== undefined;
-    const verdict = isUndecided ? "unknown" : result.verdict;
-    const evidence = isUndecided ? `${undecided.name} has no verdict: ${undecided.why}` : result.found;
+    const { verdict, evidence } = verdictOf(claim, result, report);
     return {
       ...(measured ?? { value: verdict === "unknown" ? null : Number(verdict === "valid") }),
       verdict,
       ...(verdict !== "valid" && { evidence }),
+      ...(result.isUnconfirmed === true && { isUnconfirmed: true }),
+      ...(parts.length > 0 && { partRequests: parts.map((part) => measurementOf(part).requests ?? null) }),
     };
   });
-  const skipped = findSkippedFaults(scenario, job.seed, cluster).find(({ isPartial }) => !isPartial);
+  const skipped = findSkippedFaults(scenario, seed, cluster).find(({ isPartial }) => !isPartial);
   const growingBacklog = report.claims.find((claim) => claim.growingBacklog !== undefined)?.growingBacklog;
-  return ok({
+  const repairUs = repairTimeUs(scenario);
+  return {
     fingerprint,
+    untilUs,
     observations,
     checks: recordOf(
       report.checks.flatMap(({ name, verdict }) =>
@@ -178,32 +243,22 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
     ),
     ...(skipped && { skippedFault: `"${skipped.text}" had no effect: ${skipped.why}` }),
     ...(growingBacklog !== undefined && { growingBacklog }),
-  });
+    ...((!hasLoad(scenario) || hasLoadEnded(cluster, untilUs)) && { hasLoadEnded: true }),
+    ...(repairUs > 0 && { repairUs }),
+  };
 }
 
-/**
- * The time before a lasting fault dilutes an average. For each limit on one, returns the same objective for the second
- * half of the time after the last fault has started or ended.
- */
-function finalObjectivesOf(
-  scenario: Scenario,
-  criteria: ReturnType<typeof criteriaOf>,
-  seed: string,
-): Map<Objective, Objective> {
-  const changeUs = plannedFaults(scenario, seed)
-    .flatMap(({ atUs, entry, disabled }) => {
-      const fault = disabled || entry === undefined ? undefined : scenario.document.faults[entry]!;
-      return fault === undefined ? [] : [atUs, atUs + (("for" in fault && fault.for) || 0)];
-    })
-    .reduce((latest, us) => (us < scenario.untilUs ? Math.max(latest, us) : latest), 0);
-  const finalUs = Math.round((changeUs + scenario.untilUs) / 2);
-  return new Map(
-    criteria.flatMap(({ criterion, claim, objective }) => {
-      if (claim === undefined || objective === undefined || !limitsAverage(criterion)) return [];
-      const { name, fromUs = 0, toUs } = objective.request;
-      return toUs !== undefined || fromUs >= changeUs || findMetric(name)!.readsRecovery === true
-        ? []
-        : [[objective, { ...objective, request: { ...objective.request, fromUs: finalUs } }] as const];
-    }),
+/** `check(…) == valid` is false for a check without a verdict, but the run then shows no violation. */
+function verdictOf(
+  claim: Scenario["claims"][number],
+  result: Report["claims"][number],
+  { checks }: Report,
+): { verdict: Verdict; evidence: string } {
+  const undecided = checks.find(
+    ({ name, verdict }) =>
+      verdict !== "valid" && verdict !== "invalid" && checksReferencedBy([claim]).includes(name),
   );
+  return result.verdict === "invalid" && undecided !== undefined
+    ? { verdict: "unknown", evidence: `${undecided.name} has no verdict: ${undecided.why}` }
+    : { verdict: result.verdict, evidence: result.found };
 }

@@ -1,5 +1,5 @@
 /** The statistics of one criterion: its value for a design, whether that meets the limit, and how two designs differ. */
-import { createMoments } from "../../base/index.ts";
+import { createMoments, formatTime, groupDigits, mean, sum } from "../../base/index.ts";
 import { minSampleSize, proportionInterval } from "../statistics/confidence-intervals.ts";
 import {
   clampInterval,
@@ -10,7 +10,8 @@ import {
 } from "../statistics/sample-mean.ts";
 import { differenceOf } from "../sweep/cell-sweep.ts";
 import { tooFewFor, type TooFew } from "../sweep/cell.ts";
-import { isBinary, limitsAverage, magnitudeOf, maxOf, type Criterion } from "./criteria.ts";
+import { LONG_RUN_FACTOR } from "../sweep/sweep.ts";
+import { isAverage, isBinary, limitsAverage, magnitudeOf, maxOf, type Criterion } from "./criteria.ts";
 import type { Observation, StudyRun } from "./jobs.ts";
 
 /** `borderline` means that the runs disagree, and that their mean is within the noise of the limit. */
@@ -34,6 +35,26 @@ export interface Outcome {
   readonly reason?: string | undefined;
   /** Whether a requirement is met, but a run is beyond its limit or close to it. */
   readonly isClose: boolean;
+  /** Why even the longest runs do not show the long-term value, if none of them does. */
+  readonly transient?: string | undefined;
+  /** Set if the criterion was measured again in longer runs. */
+  readonly long?: LongOutcome | undefined;
+}
+
+export interface LongOutcome {
+  readonly untilUs: number;
+  /** The mean over the long runs, or of its lower bounds. Undefined if a run has no value. */
+  readonly value: number | undefined;
+  /** Whether an average differs from the estimate by more than the noise, and not only because an incident is diluted. */
+  readonly differs: boolean;
+  /** The index of the long run that leaves the status unknown, if one does. */
+  readonly contradicting?: number | undefined;
+}
+
+/** The runs of one configuration. */
+interface Runs {
+  readonly runs: readonly StudyRun[];
+  readonly longRuns: readonly StudyRun[];
 }
 
 /** The fraction of a limit within which a requirement counts as nearly missed. */
@@ -43,13 +64,94 @@ export const MIN_COMPARED_SEEDS = 3;
 /** A difference within the noise counts as none only if it is less than this fraction of the value. */
 const EQUIVALENCE_MARGIN = 0.05;
 
+/** A smaller relative change is not reported as an effect, even if it is significant. */
+export const MIN_EFFECT = 0.01;
+
 /** @param index - The index of the criterion in each run's observations. */
-export function outcomeOf(
+export function outcomeOf(criterion: Criterion, all: Runs, index: number, confidence: number): Outcome {
+  const outcome = measureOutcome(criterion, all, index, confidence);
+  return criterion.isLongTerm === true && all.longRuns.length > 0
+    ? withLongRuns(criterion, outcome, all.longRuns, index)
+    : { ...outcome, transient: transientOf(outcome.observations) };
+}
+
+/** Adds the result of long runs to an outcome. If they contradict its status, the status becomes unknown. */
+function withLongRuns(
   criterion: Criterion,
-  runs: readonly StudyRun[],
+  outcome: Outcome,
+  longRuns: readonly StudyRun[],
   index: number,
-  confidence: number,
 ): Outcome {
+  const { estimate, status } = outcome;
+  const { untilUs, hasIncident } = longRuns[0]!;
+  const observations = longRuns.map((run) => run.observations[index]!);
+  const values = observations.map(lowValueOf);
+  const value = values.every((one) => one !== undefined) ? mean(values) : undefined;
+  const change = value === undefined || estimate === undefined ? 0 : value - estimate.value;
+  const isBetter = change > 0 === criterion.isHigherBetter;
+  const differs =
+    isAverage(criterion) &&
+    !(isBetter && hasIncident === true) &&
+    isBeyondNoise(change, estimate, magnitudeOf(criterion, estimate?.value ?? 0));
+  const unfinished = longRuns.find(({ isUnfinished }) => isUnfinished)?.observations[index]!.note;
+  const transient = unfinished ?? transientOf(observations.map(({ later }) => later!));
+  const run = `a run of ${formatTime(untilUs)}`;
+  const long = { untilUs, value, differs };
+  const extended = { ...outcome, long, transient: transient && `in ${run}, ${transient}` };
+  const undecided = (reason: string, contradicting = 0): Outcome => ({
+    ...extended,
+    status: "unknown",
+    isClose: false,
+    reason,
+    long: { ...long, contradicting },
+  });
+  const advice = "To test only a part of the run, give the metric a time span with `from` and `to`";
+  if (unfinished !== undefined)
+    return status === "met" ? undecided(`${run} could not confirm it: ${unfinished}. ${advice}`) : extended;
+  const later = observations.map((one) => one.later!);
+  if (status === "met") {
+    // A metric can cover clients that have stopped by then.
+    const failed = later.findIndex(
+      (one) => one.verdict === "invalid" && (one.value ?? one.bounds) !== undefined,
+    );
+    if (failed >= 0)
+      return undecided(
+        `it holds at first, but not from ${formatTime(later[failed]!.fromUs)} on in ${run}, where ${later[failed]!.evidence!}. ${advice}`,
+        failed,
+      );
+    const open = later.findIndex(({ isUnconfirmed }) => isUnconfirmed);
+    const why = later[open]?.evidence?.replace(/^metric\(.*?\) is unknown: /, "");
+    return why === undefined ? extended : undecided(`${run} does not confirm it: ${why}`, open);
+  }
+  // The time after an incident says nothing about the incident. A single run violates anything but an average.
+  if (status !== "missed" || hasIncident === true || !(criterion.parts ?? [criterion]).every(limitsAverage))
+    return extended;
+  if (
+    later.every(({ verdict, isUnconfirmed }) => verdict === "valid" || (isUnconfirmed && differs && isBetter))
+  )
+    return undecided(
+      `it is missed at first, but not from ${formatTime(later[0]!.fromUs)} on in ${run}. To exclude the warm-up, give the metric a \`from\`. To test the warm-up, give it a \`to\``,
+    );
+  return differs && isBetter && transient !== undefined
+    ? undecided(`it is missed, but is still improving in ${run}: ${transient}`)
+    : extended;
+}
+
+function transientOf(observations: readonly Observation[]): string | undefined {
+  return observations.every(({ transient }) => transient !== undefined)
+    ? observations[0]!.transient
+    : undefined;
+}
+
+/** Returns whether a difference exceeds the width of an interval by a margin that matters in practice. */
+function isBeyondNoise(difference: number, noise: SampleMean | undefined, magnitude: number): boolean {
+  return (
+    Math.abs(difference) > (noise?.high ?? 0) - (noise?.low ?? 0) + EQUIVALENCE_MARGIN * magnitude + 1e-9
+  );
+}
+
+function measureOutcome(criterion: Criterion, all: Runs, index: number, confidence: number): Outcome {
+  const { runs } = all;
   const { metric, isHigherBetter, limit } = criterion;
   const observations = runs.map((run) => run.observations[index]!);
   const values = observations.map(lowValueOf);
@@ -61,19 +163,18 @@ export function outcomeOf(
     const [one, other] = [rankOf(at), rankOf(known)];
     return (one[0] === other[0] ? one[1]! > other[1]! : one[0]! > other[0]!) ? at : known;
   }, 0);
-  const requests = observations.reduce((sum, one) => sum + (one.requests ?? 0), 0);
+  const requests = sum(observations.map((one) => one.requests ?? 0));
   const estimate = values.every((value) => value !== undefined)
     ? meanOf(criterion, values, confidence)
     : undefined;
-  const tooFewOf = (count: number) =>
-    metric === undefined || !Number.isFinite(estimate?.value)
-      ? undefined
-      : tooFewFor(metric, confidence, count);
   const measured = {
     observations,
     estimate,
     isLowerBound: observations.some((one) => lowValueOf(one) !== Infinity && one.bounds?.[1] === Infinity),
-    tooFew: tooFewOf(Math.round(requests / runs.length)),
+    tooFew:
+      metric === undefined || !Number.isFinite(estimate?.value)
+        ? undefined
+        : tooFewFor(metric, confidence, Math.round(requests / runs.length)),
     worst,
     reason: observations.find(
       ({ value, bounds, note }) => !Number.isFinite(bounds?.[1] ?? value) && note !== undefined,
@@ -89,23 +190,43 @@ export function outcomeOf(
       reason: observations.find(({ verdict }) => verdict === "unknown")?.evidence,
     };
   if (status !== "met") return { ...measured, status };
-  const required = tooFewOf(requests)?.required ?? requestsToShow(criterion, observations, confidence);
   const untested = runs.every(({ skippedFault }) => skippedFault !== undefined)
     ? runs[0]!.skippedFault
-    : requests < required
-      ? `all runs together have ${requests} requests, and this requirement needs ${required}`
-      : undefined;
+    : describeSmallSample(criterion, all, index, confidence);
   if (untested !== undefined) return { ...measured, status: "unknown", reason: untested };
   const isNearLimit =
     limit !== undefined && Math.abs(values[worst]! - limit) < CLOSE_MARGIN * magnitudeOf(criterion, limit);
   return { ...measured, status, isClose: isNearLimit || observations[worst]!.verdict !== "valid" };
 }
 
-/** Returns the minimum sample size that can confirm a limit on availability or error rate, or 0 for other criteria. */
-function requestsToShow(criterion: Criterion, [first]: readonly Observation[], confidence: number): number {
-  const { limit = 0, isHigherBetter } = criterion;
-  const isRequestFraction = first!.requests !== undefined && maxOf(criterion) === 1 && limit > 0 && limit < 1;
-  return isRequestFraction ? minSampleSize(isHigherBetter ? limit : 1 - limit, confidence) : 0;
+/** Describes why all runs together are too small a sample to confirm a limit on a percentile or a fraction of requests. */
+function describeSmallSample(
+  criterion: Criterion,
+  { runs, longRuns }: Runs,
+  index: number,
+  confidence: number,
+): string | undefined {
+  // A long run starts as the normal run with the same seed does.
+  const all = criterion.isLongTerm === true ? [...longRuns, ...runs.slice(longRuns.length)] : runs;
+  return (criterion.parts ?? [criterion]).flatMap((part, at) => {
+    const { metric, limit = 0 } = part;
+    const counts = all.flatMap(
+      ({ observations }) => observations[index]!.partRequests?.[at] ?? observations[index]!.requests ?? [],
+    );
+    if (metric === undefined || counts.length === 0) return [];
+    const required =
+      maxOf(part) === 1 && limit > 0 && limit < 1
+        ? minSampleSize(Math.max(limit, 1 - limit), confidence)
+        : (tooFewFor(metric, confidence, 0)?.required ?? 0);
+    if (sum(counts) < required)
+      return `all runs together have ${sum(counts)} requests, and this requirement needs ${required}`;
+    // An outage that random failures cause affects all requests until a repair, so these are not independent.
+    const { repairUs = 0 } = runs[0]!;
+    const totalUs = sum(all.map(({ untilUs }) => untilUs));
+    return criterion.isLongTerm === true && totalUs < required * repairUs
+      ? `all runs together last ${formatTime(totalUs)}, which is too short to rule out rare outages from random failures. This requirement needs ${groupDigits(required)} times the \`mttr\`, or ${formatTime(required * repairUs)}`
+      : [];
+  })[0];
 }
 
 /** Returns a run's value if it is finite, and otherwise its lower bound if it has one. */
@@ -149,10 +270,35 @@ export interface Comparison {
   readonly order: "better" | "worse" | "same" | "noise" | "unknown";
   /** The design's mean minus the reference's, if both are finite. */
   readonly difference?: SampleMean | undefined;
+  /** Set if the order is unknown because it differs in longer runs. */
+  readonly isContradicted?: true;
+}
+
+/** Compares two designs. The order is unknown if their long runs contradict it. */
+export function compareOutcomes(
+  criterion: Criterion,
+  reference: Outcome,
+  other: Outcome,
+  confidence: number,
+): Comparison {
+  const comparison = compareBySeed(criterion, reference, other, confidence);
+  const { order, difference } = comparison;
+  const [before, after] = [reference.long?.value, other.long?.value];
+  if (before === undefined || after === undefined || before === after || order === "unknown")
+    return comparison;
+  // A count is scaled to the duration of the normal runs.
+  const scale = isAverage(criterion) ? 1 : LONG_RUN_FACTOR;
+  const gain = (criterion.isHigherBetter ? after - before : before - after) / scale;
+  const magnitude = magnitudeOf(criterion, Math.min(before, after)) / scale;
+  const isContradicted =
+    order === "better" || order === "worse"
+      ? (order === "better" ? -gain : gain) > MIN_EFFECT * magnitude
+      : isBeyondNoise(gain, difference, magnitude);
+  return isContradicted ? { order: "unknown", isContradicted } : comparison;
 }
 
 /** Compares two designs seed by seed (common random numbers; Law, Simulation Modeling and Analysis, §11.2). */
-export function compareOutcomes(
+function compareBySeed(
   criterion: Criterion,
   reference: Outcome,
   other: Outcome,

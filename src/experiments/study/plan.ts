@@ -283,17 +283,6 @@ class Planner {
     }
     if (isBilledByUse(scenario) && hasClosedLoop(scenario))
       this.#warnings.push({ text: CLOSED_LOOP_COST_WARNING, cell: where });
-    for (const { label, metric, isRequired } of criteria)
-      if (
-        isRequired &&
-        metric === undefined &&
-        /availability|latency|error-rate/.test(label) &&
-        /\b(?:or|not)\b/.test(label)
-      )
-        this.#warnings.push({
-          text: `${label} is tested in each run, without checking that the runs have enough requests.`,
-          cell: where,
-        });
     if (hidesOutages(scenario)) this.#warnings.push({ text: CLOSED_LOOP_WARNING, cell: where });
     const metrics = Array.from(new Set(criteria.flatMap(({ metric }) => metric ?? [])));
     const set: SweepSet = [...settings.map(({ setting }) => setting), ...evaluationOf([], metrics)];

@@ -1,6 +1,6 @@
 /**
- * Finds reasons why a run looks better than a much longer one would. They add to those that every search detects, such
- * as growing backlogs and slow cycles.
+ * Finds effects that are too slow to show in a run, from the scenario and the state at the run's end. A study finds
+ * faster ones by running longer. These add to the effects that every search detects, such as growing backlogs.
  */
 import { formatDuration, formatPercent, type RateCurve } from "../../base/index.ts";
 import { meanUs } from "../../kernel/index.ts";
@@ -17,6 +17,7 @@ import {
 } from "../../scenario/index.ts";
 
 const MIN_LOST_ENTRIES = 10;
+const MIN_FAILURES = 10;
 /** A fault is late if it starts after this fraction of the run. */
 const LATE = 0.75;
 /** The fraction by which a run may understate the mean length of a queue. */
@@ -77,17 +78,23 @@ export function isBilledByUse({ document: { prices } }: Scenario): boolean {
   return (prices?.millionRequests ?? prices?.crossZoneGB ?? prices?.crossRegionGB) !== undefined;
 }
 
-/** Describes random failures that continue throughout a run, but of which it can expect less than one. */
-export function describeRareFailures({ document, untilUs }: Scenario, seed: string): string | undefined {
-  const rare = systemsOf(document).find((system) => {
-    const { failures } = system.settings;
-    if (failures === undefined || (failures.until ?? Infinity) < untilUs) return false;
-    return (
-      planFailures([system], untilUs, seed).length === 0 &&
-      planFailures([system], 10 * untilUs, seed).length < 10
-    );
-  });
-  return rare && `the run is too short for the random failures of "${rare.name ?? "cluster"}"`;
+function failingSystemsOf({ document, untilUs }: Scenario): ReturnType<typeof systemsOf> {
+  return systemsOf(document).filter(
+    ({ settings: { failures } }) => failures !== undefined && (failures.until ?? Infinity) >= untilUs,
+  );
+}
+
+/** Describes random failures that continue throughout a run, but of which it has too few to average over. */
+export function describeRareFailures(scenario: Scenario, seed: string): string | undefined {
+  const rare = failingSystemsOf(scenario).find(
+    (system) => planFailures([system], scenario.untilUs, seed).length < MIN_FAILURES,
+  );
+  return rare && `the run has fewer than ${MIN_FAILURES} random failures of "${rare.name ?? "cluster"}"`;
+}
+
+/** Returns the longest mean time to repair of the random failures that continue throughout a run, or 0 if none does. */
+export function repairTimeUs(scenario: Scenario): number {
+  return Math.max(0, ...failingSystemsOf(scenario).map(({ settings }) => meanUs(settings.failures!.mttr)));
 }
 
 /** Describes a delivery delay, or in a run with faults a lease, that can postpone failures beyond the end of a run. */

@@ -177,8 +177,13 @@ type JobResult = RunResult & { readonly skippedFault: SkippedFaultEntry | undefi
 
 type ClaimVerdict = RunResult["claims"][number]["verdict"];
 
-/** A search checks its conclusion with runs that last this many times the scenario's duration. */
-const LONG_RUN_FACTOR = 10;
+/** Searches and studies check their conclusions with runs that last this many times the scenario's duration. */
+export const LONG_RUN_FACTOR = 10;
+
+/** Returns the setting that extends a run to `untilUs`. */
+export function longRunSetting(untilUs: number): SweepSet[number] {
+  return ["run.until", formatDuration(untilUs)];
+}
 
 /**
  * In a `threshold` or `optimize` search, a run can end before the system has recovered or settled. The run is then

@@ -38,6 +38,15 @@ interface Group {
   readonly inconclusive: string | undefined;
   /** Why the runs of normal operation do not represent a month. They then cannot show that the SLO is met. */
   readonly tooShort: string | undefined;
+  /** Whether a long run of normal operation meets the SLO after the time that the other runs cover. */
+  readonly isMetLater: boolean;
+}
+
+/** Much longer runs with the first seed, which show slow effects whatever their cause. */
+interface LongRuns {
+  readonly normal: SloRun;
+  /** Undefined without faults, or if the incident is known to outlast the other runs. */
+  readonly incident: SloRun | undefined;
 }
 
 const SEEDS = 10;
@@ -69,7 +78,18 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       `Attainment is unknown. ${link} exceeded its limit of ${escape(stopped.exceededLimit!)}. Raise \`run.limits\`, or shorten the run.`,
     ];
   }
-  const all = groupsOf(runs, normal);
+  const mayEnd = runs.some(({ hasRecovered, inconclusive }) => hasRecovered || inconclusive !== undefined);
+  const [longNormal, incident] = await runAll(
+    host,
+    sloJobs(source),
+    [true, ...(hasFaults && mayEnd ? [false] : [])].map((isNormal) => ({
+      seed,
+      isNormal,
+      isLong: true as const,
+    })),
+    "Checking the SLOs in longer runs",
+  );
+  const all = groupsOf(runs, normal, { normal: longNormal!, incident });
   if (all.length === 0)
     throw new InvalidInputError([
       {
@@ -119,7 +139,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       groups.map((group) => [
         escape(group.slo.name),
         formatObjective(group.slo),
-        doc.link(formatAttainment(group.normal, group.tooShort !== undefined), normalRun),
+        doc.link(formatAttainment(group.normal, group), normalRun),
         ...(hasFaults ? [doc.link(formatAttainment(group.runs), run)] : []),
       ]),
     ),
@@ -178,7 +198,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
 }
 
 /** Returns first the groups with an SLO, then those that miss it without faults, then those that use the most budget. */
-function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
+function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: LongRuns): Group[] {
   const byName = (all: readonly SloRun[]) =>
     Map.groupBy(
       all.flatMap(({ groups }) => groups),
@@ -214,18 +234,66 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
       number,
     ];
     const hasShown = usualBad > 0 && bad - usualBad > 4 * Math.sqrt(usualBad);
+    const later = compareLater(own[0]!, controls, long, runs[0]!.timesUs.at(-1)!);
     return {
       slo: own[0]!,
       runs: own,
       normal: controls,
-      tooShort,
-      inconclusive: hasShown ? undefined : inconclusive,
+      tooShort: later.change ?? tooShort,
+      isMetLater: later.isMet,
+      inconclusive: later.harm ?? (hasShown ? undefined : inconclusive),
       isOngoing: runs[0]!.isRepeating || isStillBad || own.some(({ undecided }) => undecided > 0),
     };
   }).sort(
     (a, b) =>
       Number(b.slo.isConfigured) - Number(a.slo.isConfigured) || misses(b) - misses(a) || used(b) - used(a),
   );
+}
+
+/** The fraction by which a long run can differ from the others, beyond their noise, without being reported. */
+const MAX_CHANGE = 0.1;
+
+/**
+ * Compares what a group's requests do in the long runs after `fromUs` with what the other runs show.
+ *
+ * @param incident - The group in the run with faults and the same seed.
+ * @param normal - The group in the runs without faults.
+ * @returns Descriptions of a change in normal operation, and of harm that the faults do only then.
+ */
+function compareLater(
+  incident: GroupSlo,
+  normal: readonly GroupSlo[],
+  long: LongRuns,
+  fromUs: number,
+): { isMet: boolean; change: string | undefined; harm: string | undefined } {
+  const [usual, faulty] = [long.normal, long.incident].map((run) => {
+    const { completed = [], undecided = 0 } = run?.groups.find(({ name }) => name === incident.name) ?? {};
+    const [first, last] = [
+      completed[run?.timesUs.findLastIndex((us) => us <= fromUs) ?? 0],
+      completed.at(-1),
+    ];
+    return first && last
+      ? { good: last.good - first.good, bad: last.bad - first.bad + undecided }
+      : { good: 0, bad: 0 };
+  }) as [GroupSlo["completed"][number], GroupSlo["completed"][number]];
+  const run = `a run of ${formatDays(long.normal.timesUs.at(-1)!)}`;
+  const added = faulty.bad - usual.bad;
+  const harm =
+    added > 4 * Math.sqrt(usual.bad) + MAX_CHANGE * incident.bad
+      ? `in ${run}, the faults add ${pluralize(added, "bad request")} after ${formatDays(fromUs)}`
+      : undefined;
+  if (long.normal.exceededLimit !== undefined)
+    return { isMet: false, change: `${run} exceeds its limit of ${long.normal.exceededLimit}`, harm };
+  if (normal.length === 0 || usual.good + usual.bad === 0) return { isMet: false, change: undefined, harm };
+  const { estimate, verdict } = attainmentOf(normal);
+  const { value, low = value, high = value } = estimate;
+  const later = 1 - badFractionOf(usual);
+  const isMet = later >= incident.target;
+  const differs =
+    verdict === (isMet ? "missed" : "met") ||
+    Math.abs(later - value) > high - low + MAX_CHANGE * (1 - Math.min(value, incident.target));
+  const change = `in ${run}, ${formatAvailability(later, 2)} of the requests after ${formatDays(fromUs)} are good`;
+  return { isMet, change: differs ? change : undefined, harm };
 }
 
 /** Returns the fraction of bad requests in the last twentieth of some runs, or undefined if none completes there. */
@@ -241,7 +309,8 @@ function finalBadFraction(runs: readonly GroupSlo[]): ReturnType<typeof proporti
   return proportionInterval(bad!, good! + bad!, CONFIDENCE);
 }
 
-const badFractionOf = ({ good, bad }: GroupSlo): number => (bad === 0 ? 0 : bad / (good + bad));
+const badFractionOf = ({ good, bad }: Pick<GroupSlo, "good" | "bad">): number =>
+  bad === 0 ? 0 : bad / (good + bad);
 const burnRateOf = (slo: GroupSlo): number => badFractionOf(slo) / (1 - slo.target);
 const percent = (fraction: number): string => `${formatNumber(100 * fraction)}%`;
 
@@ -264,7 +333,7 @@ function formatDays(us: number): string {
 /** Returns the attainment of some runs and whether it reaches the target, which is unknown if the interval contains it. */
 function attainmentOf(
   runs: readonly GroupSlo[],
-  isTooShort = false,
+  { tooShort, isMetLater }: Partial<Group> = {},
 ): {
   estimate: SampleMean;
   text: string;
@@ -290,7 +359,7 @@ function attainmentOf(
       ? "No request completed"
       : formatEstimate({ value, low, high }, (one) => formatAvailability(one, decimals));
   const isMet =
-    !isTooShort &&
+    tooShort === undefined &&
     low >= target - 1e-9 &&
     good > 0 &&
     runs.every((one) => one.undecided === 0 || one.verdict === "met");
@@ -300,13 +369,13 @@ function attainmentOf(
       undecided > 0
         ? `${text}, without ${pluralize(Math.ceil(undecided / runs.length), "overdue request")} per run`
         : text,
-    verdict: high < target - 1e-9 ? "missed" : isMet ? "met" : "undecided",
+    verdict: high < target - 1e-9 && isMetLater !== true ? "missed" : isMet ? "met" : "undecided",
   };
 }
 
-function formatAttainment(runs: readonly GroupSlo[], isTooShort = false): string {
+function formatAttainment(runs: readonly GroupSlo[], group?: Group): string {
   if (runs.length === 0) return "No requests";
-  const { text, verdict } = attainmentOf(runs, isTooShort);
+  const { text, verdict } = attainmentOf(runs, group);
   return `${text}: ${{ met: "above target", missed: "below target", undecided: "undecided" }[verdict]}`;
 }
 
@@ -349,8 +418,7 @@ function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort }: Gr
 function headline(group: Group, runs: readonly SloRun[]): string {
   const { hasFaults, timesUs, failureCounts } = runs[0]!;
   const subject = `${group.slo.name} (SLO: ${formatObjective(group.slo)})`;
-  const usual =
-    group.normal.length === 0 ? undefined : attainmentOf(group.normal, group.tooShort !== undefined);
+  const usual = group.normal.length === 0 ? undefined : attainmentOf(group.normal, group);
   const isRandom = failureCounts.length > 0;
   const condition = isRandom ? "With the random failures" : "Without faults";
   const steady = {

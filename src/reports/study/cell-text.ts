@@ -3,6 +3,7 @@ import { formatList, formatNumber, formatTime, pluralize, toPercent } from "../.
 import {
   cellSettingsOf,
   isBinary,
+  LONG_RUN_FACTOR,
   type Observation,
   type Outcome,
   type RankedOutcome,
@@ -22,7 +23,7 @@ export function runOf({ plan }: StudyResult, candidate: number, scenario: number
 
 /** Returns the mean of a criterion and its confidence interval, such as `25.1 ms` and `24.2 to 26.0`. Either can be missing. */
 export function formatOutcome(column: StudyColumn, outcome: Outcome): [value: string, interval: string] {
-  const { observations, estimate, isLowerBound, tooFew } = outcome;
+  const { observations, estimate, isLowerBound, tooFew, long } = outcome;
   const count = (value: number | null): number => observations.filter((one) => one.value === value).length;
   const ofRuns = (part: number): string => `${part} of ${pluralize(observations.length, "run")}`;
   if (isBinary(column)) return [ofRuns(count(1)), count(null) === 0 ? "" : `${count(null)} unknown`];
@@ -33,7 +34,10 @@ export function formatOutcome(column: StudyColumn, outcome: Outcome): [value: st
   if (isLowerBound) return [`at least ${formatMetric(column.metric!, estimate.value)}`, ""];
   if (tooFew !== undefined)
     return [`about ${formatMetric(column.metric!, estimate.value)}`, "too few requests"];
-  return formatMean(column.metric!, estimate);
+  const [value, interval] = formatMean(column.metric!, estimate);
+  if (long?.differs !== true) return [value, interval];
+  const later = `${formatObservation(column, { value: long.value! })} in runs of ${formatTime(long.untilUs)}`;
+  return [value, interval === "" ? later : `${interval}; ${later}`];
 }
 
 /** Returns the value of a criterion in one run. */
@@ -58,7 +62,8 @@ export function withInterval([value, interval]: readonly [string, string]): stri
 /** Returns whether a requirement is met, such as `missed in 2 of 10 runs`. It is empty for a metric without a limit. */
 export function formatStatus({ status, observations }: Outcome): string {
   const failed = observations.filter(({ verdict }) => verdict === "invalid").length;
-  if (status === undefined || failed === 0 || failed === observations.length) return status ?? "";
+  if (status === undefined || status === "unknown" || failed === 0 || failed === observations.length)
+    return status ?? "";
   const runs = `missed in ${failed} of ${observations.length} runs`;
   return status === "missed" ? runs : `${status === "met" ? "met on average" : status}, ${runs}`;
 }
@@ -68,6 +73,7 @@ export function formatVersusBest(column: StudyColumn, { versusBest }: RankedOutc
   if (versusBest === undefined) return "";
   const { order, difference } = versusBest;
   const name = `"${versusBest.name}"`;
+  if (versusBest.isContradicted === true) return `the comparison with ${name} differs in longer runs`;
   if (order === "unknown" || order === "better") return "";
   if (order !== "worse") return `${order === "same" ? "the same as" : "within the noise of"} ${name}`;
   if (difference === undefined || isBinary(column)) return `worse than ${name}`;
@@ -109,12 +115,18 @@ export function describeScenario({
 }
 
 /** States the number of runs and the confidence level. */
-export function describeMethod({ seeds, confidence, columns }: StudyResult): string {
+export function describeMethod({ seeds, confidence, columns, candidates }: StudyResult): string {
   const method =
     seeds === 1
       ? "Each value is from one run, so it has no confidence interval."
       : `Each value is the mean of ${seeds} runs with the same seeds for all designs, with its ${toPercent(confidence)}% confidence interval. A value without an interval was the same in every run.`;
-  return columns.some(({ metric }) => /^\S*cost(?: |$)/.test(metric ?? ""))
-    ? `${method} Costs are per month.`
-    : method;
+  const hasLongRuns = candidates.some(({ outcomes }) => outcomes.some(({ long }) => long !== undefined));
+  const hasCosts = columns.some(({ metric }) => /^\S*cost(?: |$)/.test(metric ?? ""));
+  return [
+    method,
+    ...(hasLongRuns
+      ? [`Metrics without an end time were also checked in runs ${LONG_RUN_FACTOR} times as long.`]
+      : []),
+    ...(hasCosts ? ["Costs are per month."] : []),
+  ].join(" ");
 }

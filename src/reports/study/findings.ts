@@ -3,6 +3,7 @@ import { formatList, formatWordList, pluralize } from "../../base/index.ts";
 import {
   checksOf,
   isBinary,
+  longRunSetting,
   MIN_COMPARED_SEEDS,
   type CandidateResult,
   type CriterionEffect,
@@ -206,7 +207,7 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
   const { outcomes, runs } = result.candidates[candidate]!;
   const requirements = result.columns.flatMap((column, at): Finding[] => {
     const outcome = outcomes[at]!;
-    const { status, isClose, worst, observations } = outcome;
+    const { status, isClose, worst, observations, long } = outcome;
     if (status === undefined || (status === "met" && !isClose)) return [];
     const { evidence, note } = observations[worst]!;
     const measured = withInterval(formatOutcome(column, outcome));
@@ -223,7 +224,9 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
     }[status]();
     const state = formatStatus(outcome).replace(/^met$/, "nearly missed");
     const text = `${columnLabel(result, column)}: ${state}${status === "unknown" ? ":" : "."} ${detail}`;
-    return [{ candidate, text, run: runOf(result, candidate, column.scenario, worst) }];
+    const run = runOf(result, candidate, column.scenario, long?.contradicting ?? worst);
+    const set = long?.contradicting === undefined ? run.set : [...run.set, longRunSetting(long.untilUs)];
+    return [{ candidate, text, run: { ...run, set } }];
   });
   const fragile = result.points.flatMap((point) =>
     point.kind !== "setting" || point.candidate !== candidate
@@ -264,9 +267,14 @@ function notesOf(result: StudyResult): string[] {
     plan.scenarios.flatMap((scenario, index) => {
       const cell = `${quote(one)} in ${quote(scenario)}`;
       const outcomes = one.outcomes.filter((_, at) => columns[at]!.scenario === index);
-      const observations = outcomes.flatMap((outcome) => outcome.observations);
       const skipped = one.runs[index]!.flatMap(({ skippedFault }) => skippedFault ?? []);
-      const transient = observations.find((observation) => observation.transient !== undefined)?.transient;
+      const transient = outcomes
+        .flatMap((outcome) =>
+          outcome.long === undefined || outcome.transient !== undefined
+            ? [outcome, ...outcome.observations]
+            : [],
+        )
+        .find((observation) => observation.transient !== undefined)?.transient;
       return [
         ...(skipped.length === 0
           ? []

@@ -113,8 +113,8 @@ async function runStudy({ subject, host, doc, options }: ReportContext): Promise
   const study = new Study({ seeds });
   await host.run(study, studyJobs(subject.source), "Running the study");
   const result = study.result()!;
-  const observations = result.candidates.flatMap(({ runs }) => runs.flat());
-  if (observations.some(({ exceededLimit }) => exceededLimit !== undefined)) doc.markIncomplete();
+  if (result.candidates.some(({ runs }) => runs.flat().some(({ isUnfinished }) => isUnfinished)))
+    doc.markIncomplete();
   return result;
 }
 
@@ -218,7 +218,7 @@ function argumentsOf(
         outcomes[other]!.status === "missed",
     );
     if (isFailing && isBest && !/^\S*cost(?: |$)/.test(column.metric ?? "")) return [];
-    if (outcome.observations.every(({ transient }) => transient !== undefined))
+    if (outcome.transient !== undefined || outcome.versusBest?.isContradicted === true)
       return `Undecided, because ${label} is ${value}, but longer runs can change that.`;
     if (isBest && !(isTied && column.isRequired))
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;

@@ -40,7 +40,7 @@ interface CellSummary extends CellChecks {
 }
 
 /** Values are in the metric's unit. A criterion without a metric has the value 1 in a run that meets it, and else 0. */
-interface CriterionSummary extends Pick<Outcome, "status" | "isLowerBound" | "reason"> {
+interface CriterionSummary extends Pick<Outcome, "status" | "isLowerBound" | "reason" | "long"> {
   readonly label: string;
   readonly metric?: string | undefined;
   /** The mean and its confidence interval. Undefined if it is unknown or unbounded. */
@@ -79,7 +79,7 @@ export function summarizeStudy(result: StudyResult, findings: StudyFindings): St
         ...checksOf(runs[index]!),
         criteria: columns.flatMap(({ label, metric, scenario: own }, at): CriterionSummary[] => {
           if (own !== index) return [];
-          const { status, estimate, isLowerBound, reason, observations, versusBest } = outcomes[at]!;
+          const { status, estimate, isLowerBound, reason, observations, versusBest, long } = outcomes[at]!;
           const isUnbounded = estimate?.value === Infinity;
           const values = observations.map(({ value }) => (Number.isFinite(value) ? value : null));
           return [
@@ -93,6 +93,7 @@ export function summarizeStudy(result: StudyResult, findings: StudyFindings): St
               reason,
               values,
               versusBest,
+              long,
             },
           ];
         }),

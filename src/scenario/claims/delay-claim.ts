@@ -122,7 +122,8 @@ function isCount({ metric }: Call): boolean {
   return unit === "" && !isFraction && !isGauge;
 }
 
-function isDelayed({ name, toUs }: MetricRequest): boolean {
+/** Returns whether a metric covers a time span that ends with the run. */
+export function isDelayed({ name, toUs }: MetricRequest): boolean {
   const { hasWindow, readsRecovery } = knownMetric(name)!;
   return toUs === undefined && hasWindow && !readsRecovery;
 }

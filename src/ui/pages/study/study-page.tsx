@@ -88,12 +88,7 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
         {findings === undefined ? "Trade-off study" : `${isDone ? "" : "So far: "}${findings.headline}`}
       </h2>
       <div className="actions">
-        <ExperimentProgress
-          {...{ experiment }}
-          runs={progress?.runs ?? 0}
-          expected={progress?.expected}
-          bound="exactly"
-        />
+        <ExperimentProgress {...{ experiment }} runs={progress?.runs ?? 0} expected={progress?.expected} />
         {isDone && 2 * result!.seeds <= MAX_STUDY_SEEDS && (
           <TextButton onClick={() => onSeeds(2 * result!.seeds)}>Use {2 * result!.seeds} seeds</TextButton>
         )}
