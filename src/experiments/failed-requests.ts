@@ -41,7 +41,7 @@ const MIN_REPORTED_FRACTION = 0.01;
 /** Returns `counts` plus the requests and losses in one run's result. */
 export function addRequests(
   counts: RequestCounts | undefined,
-  { requests, discards = [] }: SweepRow,
+  { requests, discards = [] }: Pick<SweepRow, "requests" | "discards">,
 ): RequestCounts {
   const { succeeded = 0, failed = 0 } = requests ?? {};
   const losses = new Map(counts?.losses?.map((loss) => [loss.system, loss]));

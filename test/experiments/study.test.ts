@@ -208,7 +208,66 @@ it("warns that closed-loop clients hide an outage", async () => {
   );
 });
 
+describe("closed-loop clients", () => {
+  const system = `
+services: { s: { concurrency: 8, serviceTime: 10ms } }
+clients: { users: { calls: s, count: 10, thinkTime: 100ms, policy: { timeout: 1s } } }
+run: { until: 10s }`;
+
+  it("do not let a timeout hide that a service is down for 8 of 10 s", async () => {
+    const candidates = ["1s", "30s", "1h"].map(
+      (timeout) => `${timeout}: { clients.users.policy.timeout: ${timeout} }`,
+    );
+    const result = await run(
+      `\n  seeds: 3\n  candidates: { ${candidates.join(", ")} }\n  require: [metric(availability to 10s) > 50%, metric(availability to 10s) > 15%]`,
+      `${system}\nfaults: [{ at: 2s, crash: s1 }]`,
+    );
+    expect(column(result).map(({ status }) => status)).toEqual(["unknown", "unknown", "missed"]);
+    expect(column(result, 1).map(({ status }) => status)).toEqual(["met", "met", "met"]);
+    // Ten clients would have sent a request every 110 ms for 8 s, which is 727. The rate is measured in 2 s.
+    expect(
+      Math.abs(Number(/about (\d+) requests/.exec(column(result)[1]!.reason!)![1]) / 727 - 1),
+    ).toBeLessThan(0.1);
+    expect(result.candidates[2]!.dominatedBy).toEqual([]);
+  });
+
+  it.each([
+    ["faults: [{ at: 2s, pause: s1, for: 3s }]", "unknown"],
+    ["", "met"],
+  ])("do not hide a stall from a percentile (%s)", async (faults, status) => {
+    const result = await run(
+      "\n  seeds: 3\n  require: metric(latency p95 to 10s) < 50ms",
+      `${system.replace("timeout: 1s", "timeout: 10s")}\n${faults}`,
+    );
+    expect(column(result)[0]!.status).toBe(status);
+  });
+
+  it("are not blocked by quick errors", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  require: metric(availability) > 85%",
+      system.replace("10ms", "10ms, errorRate: 10%"),
+    );
+    expect(column(result)[0]!.status).toBe("met");
+  });
+});
+
 describe("comparisons", () => {
+  it("do not prefer a design that is cheaper because it drops messages", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  candidates: { complete: {}, dropping: { services.w.serviceTime: 50ms, services.q.maxLength: 5 } }\n  minimize: cost to 10s",
+      `
+prices: { millionRequests: { w: 1 } }
+services: { q: { program: queue, consumer: w }, w: { serviceTime: 5ms } }
+clients: { users: { calls: q, rate: 40/s, mix: { write: 1 }, policy: { timeout: 1s } } }
+run: { until: 10s }`,
+    );
+    expect(column(result)[0]!.versusBest).toMatchObject({ name: "dropping", order: "worse" });
+    expect(result.candidates[0]!.dominatedBy).toEqual([]);
+    expect(result.risks).toMatchObject([
+      { candidate: "dropping", text: expect.stringContaining("No criterion") },
+    ]);
+  });
+
   it("report designs with the same distribution as within the noise", async () => {
     // A system's name seeds its random streams.
     const copy = (name: string): string =>
@@ -507,6 +566,11 @@ describe("short runs", () => {
         "calls: db, policy: { timeout: 100ms }",
       ),
       "not from 10 s on in a run of 100 s",
+    ],
+    [
+      "a slow memory leak",
+      systemOf("db: { serviceTime: 1ms, memory: { limit: 100MB, leakPerRequest: 1kB } }", "calls: db"),
+      "reaches its limit about every 1000 s",
     ],
     [
       "random failures whose rare overlaps it cannot show",

@@ -342,6 +342,17 @@ describe("a run that is too short", () => {
     expect(await textOf("capacity", slow, "5%/month")).toContain("export saturates in 14.2 months");
   });
 
+  it.each([
+    ["memory: { limit: 100MB, leakPerRequest: 40kB }", "the memory leak"],
+    ["failures: { mtbf: 1h, mttr: 5min }", "the random failures"],
+  ])("finds the capacity with %s, but does not confirm the SLO", async (setting, cause) => {
+    const yaml = small(`api: { serviceTime: 100ms, ${setting} }`, client("calls: api, rate: 1/s"));
+    const text = await textOf("capacity", yaml.replace("timeout: 1s", "timeout: 1min"), "5%/month");
+    expect(text).toContain("The simulation confirms the first estimated limit");
+    expect(text).toContain(`The plan leaves out ${cause} of "api"`);
+    expect(text).toContain("The runs do not decide whether the SLO");
+  });
+
   it("does not date a missed SLO in the future if it omits a pause", async () => {
     const text = await textOf(
       "capacity",

@@ -29,6 +29,7 @@ import { CONFIDENCE } from "../experiment.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { proportionInterval } from "../statistics/confidence-intervals.ts";
+import { failingSystemsOf, leakingSystemsOf } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { isShedding, sustainedLoad } from "../threshold/capacity-search.ts";
 import { measuring, parseLoaded, refusal, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
@@ -55,6 +56,8 @@ export interface GrowthPlan {
   readonly resources: readonly ResourceLimit[];
   /** An autoscaler is ineffective if its service saturates before its metric exceeds the target. */
   readonly autoscalers: readonly { name: string; maxReplicas: number; isEffective: boolean }[];
+  /** The causes of failures at any load that are part of normal operation, but that the runs leave out. */
+  readonly removed: readonly string[];
   /** See `CapacityEstimate.omitted`. */
   readonly omitted: readonly string[];
 }
@@ -200,7 +203,15 @@ function planGrowth(
     }[metric];
     return { name, path: formatPath(path), maxReplicas, reading, isEffective: !ineffective.includes(name) };
   });
-  const faultFree = [...removalOf(faultCandidates(scenario, seed)), ...withoutTimedRules(scenario)];
+  // A leak kills replicas at any load, so a run would show only the load at which that happens before its end.
+  const leaking = leakingSystemsOf(scenario);
+  const faultFree = [
+    ...removalOf(faultCandidates(scenario, seed)),
+    ...withoutTimedRules(scenario),
+    ...leaking.map(
+      ({ optionsAt }) => [formatPath([...optionsAt, "memory", "leakPerRequest"]), "0B"] as const,
+    ),
+  ];
   const scaled = autoscaled.filter(({ isEffective }) => isEffective);
   const common: SweepSet = [
     ...faultFree,
@@ -255,6 +266,10 @@ function planGrowth(
     hasVaryingLoad: groups.some(({ isVarying }) => isVarying),
     resources,
     autoscalers: autoscaled.map(({ name, maxReplicas, isEffective }) => ({ name, maxReplicas, isEffective })),
+    removed: [
+      ...leaking.map(({ name }) => `the memory leak of "${name}"`),
+      ...failingSystemsOf(scenario).map(({ name = "cluster" }) => `the random failures of "${name}"`),
+    ],
     omitted: estimate.omitted.filter((one) => !/\.(autoscale|failures)$/.test(one)),
   });
 }
@@ -444,7 +459,7 @@ class LoadSearch {
   #probe(wanted: number, stretch = 1): Probe | undefined {
     const factor = this.#snap(wanted);
     if (this.#probes.has(factor)) return this.#probes.get(factor);
-    const { run, set } = this.#run(factor, stretch) ?? {};
+    const { run, set, scenario } = this.#run(factor, stretch) ?? {};
     this.#exceededLimit ??= run?.exceededLimit;
     if (run === undefined || run.exceededLimit !== undefined) return undefined;
     const atUs = run.cluster.spec.untilUs;
@@ -454,14 +469,17 @@ class LoadSearch {
       result: run.result({ omitsRecovery: true }),
       isBacklogGrowing: (growingBacklog(run.cluster) ?? growingInFlight(run.cluster)) !== undefined,
       hasLargeBacklog: largeBacklog(run.cluster) !== undefined,
-      unsteady: factor === 1 ? whyUnsteady(this.#scenario, run) : undefined,
+      unsteady: factor === 1 ? whyUnsteady(scenario!, run) : undefined,
       slos: measureSlos(run.cluster, [atUs / 2, atUs]),
     };
     this.#probes.set(factor, probe);
     return probe;
   }
 
-  #run(factor: number, stretch = 1): { readonly run: Run; readonly set: SweepSet } | undefined {
+  #run(
+    factor: number,
+    stretch = 1,
+  ): { readonly run: Run; readonly set: SweepSet; readonly scenario: Scenario } | undefined {
     const untilUs = durationUs(this.#scenario, factor * this.#plan.rate, stretch);
     const set: SweepSet = [
       ...this.#plan.common,
@@ -477,7 +495,7 @@ class LoadSearch {
       ),
     );
     const parsed = parseVariant(this.#source, [...set, ...measuring(metrics).slice(1)]);
-    if (parsed.ok) return { run: runToEnd(parsed.value, this.#seed, untilUs), set };
+    if (parsed.ok) return { run: runToEnd(parsed.value, this.#seed, untilUs), set, scenario: parsed.value };
     this.#error = parsed;
     return undefined;
   }

@@ -7,14 +7,13 @@ import {
   formatPath,
   measureSlos,
   planFailures,
-  systemsOf,
   type GroupSlo,
   type Scenario,
 } from "../../scenario/index.ts";
 import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
-import { describeRamp } from "../study/short-run.ts";
+import { describeRamp, failingSystemsOf } from "../study/short-run.ts";
 import {
   LONG_RUN_FACTOR,
   longRunSetting,
@@ -37,7 +36,8 @@ export interface SloRun {
   /** The settings that remove the faults. Empty unless the job is normal and the scenario has any. */
   readonly set: SweepSet;
   readonly hasFaults: boolean;
-  readonly hasClosedLoop: boolean;
+  /** The names of the closed-loop client groups. */
+  readonly closedLoop: readonly string[];
   /** The number of random failures of each system in which they continue throughout the run. */
   readonly failureCounts: readonly number[];
   /** The time from which all steady groups send. Without faults, attainment counts only what completes later. */
@@ -68,10 +68,7 @@ export function runSloJob(source: SweepSource, { seed, isNormal, isLong }: SloJo
   const original = parseLoaded(source, "an SLO report");
   if (!original.ok) return original;
   const steady = steadyGroupsOf(original.value);
-  const failing = systemsOf(original.value.document).filter(
-    ({ settings: { failures } }) =>
-      failures !== undefined && (failures.until ?? Infinity) >= original.value.untilUs,
-  );
+  const failing = failingSystemsOf(original.value);
   const kept = new Set(
     [...steady.map(({ path }) => path), ...failing.map(({ path }) => [...path, "failures", "until"])].map(
       (path) => formatPath(path),
@@ -96,7 +93,9 @@ export function runSloJob(source: SweepSource, { seed, isNormal, isLong }: SloJo
     seed,
     set,
     hasFaults: removal.length > 0,
-    hasClosedLoop: clientGroupsOf(document).some(({ workload }) => "thinkTime" in workload),
+    closedLoop: clientGroupsOf(document).flatMap(({ name = "workload", workload }) =>
+      "thinkTime" in workload ? name : [],
+    ),
     timesUs,
     failureCounts: failing.map((system) => planFailures([system], untilUs, seed).length),
     steadyFromUs,

@@ -1,4 +1,5 @@
 /** Derives a study's matrix, Pareto front, sensitivity points and trade-off points from its runs. */
+import { sum } from "../../base/index.ts";
 import { worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { SampleMean } from "../statistics/sample-mean.ts";
 import { checkVerdictsOf } from "./checks.ts";
@@ -120,11 +121,14 @@ export function analyzeStudy(
   );
   const isFallingBehind = (candidate: number): boolean =>
     cells[candidate]!.some(({ runs }) => runs.every(({ growingBacklog }) => growingBacklog !== undefined));
+  const unserved = cells.map((row) => row.map(({ runs }) => unservedFractionOf(runs)));
   const dominates = (one: number, other: number): boolean =>
     !isUnsettled[one]! &&
     // A design that falls further and further behind is not better than one that keeps up.
     (!isFallingBehind(one) || isFallingBehind(other)) &&
     !isUnsettled[other]! &&
+    // Nor is one that looks cheap or consistent because it fails requests or drops messages.
+    unserved[one]!.every((fraction, scenario) => fraction <= unserved[other]![scenario]! + MIN_EFFECT) &&
     checks[other]!.every((verdicts, scenario) =>
       Array.from(verdicts).every(
         ([name, verdict]) =>
@@ -185,6 +189,13 @@ export function analyzeStudy(
   );
   const seeds = cells[0]![0]!.runs.length;
   return { plan, seeds, confidence, columns, candidates, points: [...decisions, ...settings] };
+}
+
+/** Returns the failed requests and lost messages of some runs, as a fraction of their requests. */
+function unservedFractionOf(runs: readonly StudyRun[]): number {
+  const counts = runs.flatMap(({ requests }) => requests ?? []);
+  const lost = counts.flatMap(({ failed, losses = [] }) => [failed, ...losses.map(({ count }) => count)]);
+  return sum(lost) / Math.max(1, sum(counts.map(({ completed }) => completed)));
 }
 
 const VERDICTS = { met: "valid", missed: "invalid", borderline: "unknown", unknown: "unknown" } as const;

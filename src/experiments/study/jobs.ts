@@ -19,6 +19,7 @@ import {
   type Verdict,
 } from "../../scenario/index.ts";
 import { triggersOf } from "../counterfactuals/candidates.ts";
+import { addRequests, type RequestCounts } from "../failed-requests.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
 import {
   LONG_RUN_FACTOR,
@@ -58,6 +59,8 @@ export interface StudyRun {
   readonly skippedFault?: string;
   /** Describes a backlog that keeps growing, although the requirements hold. */
   readonly growingBacklog?: string;
+  /** The requests that completed, and the work that was lost. */
+  readonly requests?: RequestCounts;
   /** Set if no client sends until the end of the run, so that a longer run would add no requests. */
   readonly hasLoadEnded?: true;
   /** In a long run, set if a fault or a change in traffic makes its start differ from the rest. */
@@ -185,7 +188,7 @@ function measure(
       ? undefined
       : whyShortForCost(scenario, run, inFlight / invoke, request.fromUs);
   };
-  const observations = criteria.map(({ claim, objective, parts = [] }): Observation => {
+  const observations = criteria.map(({ criterion, claim, objective, parts = [] }): Observation => {
     const measured = objective && measurementOf(objective);
     const result = claim && report.claims[claims.indexOf(claim)]!;
     const requests = objective
@@ -220,7 +223,18 @@ function measure(
       findMetric(objective!.request.name)!.needsPrices
     )
       return { ...measured!, verdict: "unknown", evidence: `the run is not typical of a month: ${atypical}` };
-    const { verdict, evidence } = verdictOf(claim, result, report);
+    const limits = objective
+      ? [[criterion, measured!] as const]
+      : parts.map((part, at) => [criterion.parts![at]!, measurementOf(part)] as const);
+    const [, uncertain] =
+      limits.find(([{ limit }, { bounds }]) => bounds && bounds[0] < limit! && limit! < bounds[1]) ?? [];
+    const { verdict, evidence } =
+      result.verdict === "valid" && uncertain?.note !== undefined
+        ? {
+            verdict: "unknown" as const,
+            evidence: `it may be worse than measured, because ${uncertain.note}`,
+          }
+        : verdictOf(claim, result, report);
     return {
       ...(measured ?? { value: verdict === "unknown" ? null : Number(verdict === "valid") }),
       verdict,
@@ -243,6 +257,7 @@ function measure(
     ),
     ...(skipped && { skippedFault: `"${skipped.text}" had no effect: ${skipped.why}` }),
     ...(growingBacklog !== undefined && { growingBacklog }),
+    requests: addRequests(undefined, report),
     ...((!hasLoad(scenario) || hasLoadEnded(cluster, untilUs)) && { hasLoadEnded: true }),
     ...(repairUs > 0 && { repairUs }),
   };

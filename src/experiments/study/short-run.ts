@@ -2,7 +2,7 @@
  * Finds effects that are too slow to show in a run, from the scenario and the state at the run's end. A study finds
  * faster ones by running longer. These add to the effects that every search detects, such as growing backlogs.
  */
-import { formatDuration, formatPercent, type RateCurve } from "../../base/index.ts";
+import { formatDuration, formatPercent, formatTime, type RateCurve } from "../../base/index.ts";
 import { meanUs } from "../../kernel/index.ts";
 import {
   clientGroupsOf,
@@ -32,6 +32,7 @@ export function whyShortForRequests(scenario: Scenario, run: Run): string | unde
     unfinishedChange(run.cluster) ??
     describeLateFault(scenario) ??
     describeLongDelay(scenario) ??
+    describeSlowLeak(scenario, run.cluster.spec.untilUs) ??
     describeColdQueue(scenario, run.cluster.spec.untilUs)
   );
 }
@@ -78,7 +79,7 @@ export function isBilledByUse({ document: { prices } }: Scenario): boolean {
   return (prices?.millionRequests ?? prices?.crossZoneGB ?? prices?.crossRegionGB) !== undefined;
 }
 
-function failingSystemsOf({ document, untilUs }: Scenario): ReturnType<typeof systemsOf> {
+export function failingSystemsOf({ document, untilUs }: Scenario): ReturnType<typeof systemsOf> {
   return systemsOf(document).filter(
     ({ settings: { failures } }) => failures !== undefined && (failures.until ?? Infinity) >= untilUs,
   );
@@ -95,6 +96,34 @@ export function describeRareFailures(scenario: Scenario, seed: string): string |
 /** Returns the longest mean time to repair of the random failures that continue throughout a run, or 0 if none does. */
 export function repairTimeUs(scenario: Scenario): number {
   return Math.max(0, ...failingSystemsOf(scenario).map(({ settings }) => meanUs(settings.failures!.mttr)));
+}
+
+/** Returns the services that leak memory, each with the number of requests that all of its replicas survive together. */
+export function leakingSystemsOf({ document }: Scenario) {
+  return systemsOf(document).flatMap((system) => {
+    const { memory } = system.settings.options as {
+      memory?: Record<"limit" | "base" | "leakPerRequest", number>;
+    };
+    const replicas = system.settings.replicaSet?.slots.filter(({ isInitial }) => isInitial).length ?? 1;
+    return memory === undefined || memory.leakPerRequest === 0
+      ? []
+      : {
+          ...system,
+          requests: (replicas * (memory.limit - memory.base)) / memory.leakPerRequest,
+        };
+  });
+}
+
+/** Describes a memory leak that kills the replicas of a service too rarely for a run to average over. */
+function describeSlowLeak(scenario: Scenario, untilUs: number): string | undefined {
+  return leakingSystemsOf(scenario).flatMap(({ name, requests }) => {
+    const perSecond =
+      estimateCapacity(scenario).resources.find(({ system }) => system === name)?.load[1] ?? 0;
+    const periodUs = (1e6 * requests) / perSecond;
+    return perSecond > 0 && MIN_FAILURES * periodUs > untilUs
+      ? `the memory leak of "${name}" reaches its limit about every ${formatTime(periodUs)}, and a run must cover ${MIN_FAILURES} such periods`
+      : [];
+  })[0];
 }
 
 /** Describes a delivery delay, or in a run with faults a lease, that can postpone failures beyond the end of a run. */

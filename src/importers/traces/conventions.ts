@@ -110,6 +110,11 @@ export function addressOf({ attributes, kind }: RawSpan): string {
 export const isPoll = ({ attributes }: RawSpan): boolean =>
   /^(?:receive|settle)$/.test(firstOf(attributes, "messaging.operation.type", "messaging.operation") ?? "");
 
+/** Returns whether a database span only waits for a connection, as `pg-pool.connect` does, instead of making a call. */
+export const isConnect = ({ name, attributes }: RawSpan): boolean =>
+  productOf(attributes) !== undefined &&
+  /^(?:\S*[.:_-])?(?:connect|acquire|dial|getConnection)$/i.test(name.slice(0, MAX_NAME_LENGTH));
+
 /** Returns the kind of database that a span calls, such as `postgresql`. */
 export const productOf = (attributes: Attributes): string | undefined =>
   firstOf(attributes, "db.system.name", "db.system", "db.type");

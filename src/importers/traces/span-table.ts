@@ -3,6 +3,7 @@ import { Gunzip } from "fflate";
 import { addToGroup, createDigest, isRecord, mixString, pluralize } from "../../base/index.ts";
 import {
   addressOf,
+  isConnect,
   isPath,
   isPoll,
   operationOf,
@@ -225,7 +226,9 @@ export class SpanReader implements RecordSink {
       !(span.startUs > 0 && span.durationUs >= 0 && Number.isFinite(span.startUs + span.durationUs))
     )
       return this.#table.drop("without an ID, a start time or a duration");
-    const row = this.#table.add(span);
+    const row = this.#table.add(
+      span.kind === "client" && isConnect(span) ? { ...span, kind: "internal" } : span,
+    );
     if (typeof span.process === "string") addToGroup(this.#pending, span.process, row);
     else this.#table.setProcess(row, span.process);
   }

@@ -95,7 +95,10 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
     ...(unreached && { saturation }),
     slo: {
       ...one.slo,
-      low: unsteady === undefined ? Math.min(one.slo.low, unreached ? saturation.low : Infinity) : 0,
+      low:
+        unsteady === undefined && plan.removed.length === 0
+          ? Math.min(one.slo.low, unreached ? saturation.low : Infinity)
+          : 0,
       high: unreached && one.slo.high > saturation.high ? Infinity : one.slo.high,
     },
   }));
@@ -105,6 +108,13 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
       describeSaturation(projection, saturation, unreached?.system ?? bottleneck),
       describeSlo(projection, limits),
       ...(unsteady === undefined ? [] : [escape(`Longer runs can give lower limits: ${unsteady}.`)]),
+      ...(plan.removed.length === 0
+        ? []
+        : [
+            escape(
+              `The plan leaves out ${formatList(plan.removed)}, which can break the SLO at any load. The SLO report includes that.`,
+            ),
+          ]),
     ].join(" "),
     ...describedDesign(await studyPlanOf(context), "This plan describes"),
     ...(unreached === undefined
@@ -212,7 +222,7 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
       return `${holds} up to that load.`;
     const { low } = unionOf(searches.map((one) => one.slo));
     return low === 0
-      ? `The runs are too short to decide whether the SLO of ${names} holds.`
+      ? `The runs ${projection.plan.removed.length > 0 ? "do not" : "are too short to"} decide whether the SLO of ${names} holds.`
       : `${holds} up to at least ${formatLoad(low, low, projection.plan)}.`;
   }
   // For a seed that meets the SLO throughout, the saturation is the end of the service that the SLO describes.

@@ -14,6 +14,7 @@ import {
   clampInterval,
   CONFIDENCE,
   createTally,
+  LONG_RUN_FACTOR,
   proportionInterval,
   sampleMean,
   sloJobs,
@@ -32,6 +33,7 @@ interface Group {
   readonly runs: readonly GroupSlo[];
   /** The runs without faults. Empty if the group itself is a temporary change in traffic. */
   readonly normal: readonly GroupSlo[];
+  readonly isClosedLoop: boolean;
   /** Whether some run ends while the incident still spends budget. */
   readonly isOngoing: boolean;
   /** Why the runs do not show whether the incident has ended, although no requests are bad at their end. */
@@ -65,7 +67,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       label,
     );
   const runs = await measure(false, "Measuring the SLOs");
-  const { hasFaults, hasClosedLoop, timesUs, steadyFromUs, failureCounts } = runs[0]!;
+  const { hasFaults, closedLoop, timesUs, steadyFromUs, failureCounts } = runs[0]!;
   const normal = hasFaults ? await measure(true, "Measuring the SLOs without faults") : runs;
   const untilUs = timesUs.at(-1)!;
   const run: RunRef = { set: [], seed, atUs: untilUs };
@@ -143,7 +145,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
         ...(hasFaults ? [doc.link(formatAttainment(group.runs), run)] : []),
       ]),
     ),
-    `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in brackets.` +
+    `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in brackets. One seed was checked for ${LONG_RUN_FACTOR} times as long; slower effects can go unnoticed.` +
       (steadyFromUs > 0
         ? ` Normal operation counts from ${formatDays(steadyFromUs)}, when the last steady client group starts.`
         : "") +
@@ -171,12 +173,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
           ),
           formatDays(MONTH_US * (1 - target)),
           doc.link(steady, normalRun),
-          ...(hasFaults
-            ? [
-                doc.link(formatUse(group, hasClosedLoop), run),
-                doc.link(hasClosedLoop ? "unknown for closed-loop clients" : formatIncidents(group), run),
-              ]
-            : []),
+          ...(hasFaults ? [doc.link(formatUse(group), run), doc.link(formatIncidents(group), run)] : []),
         ];
       }),
     ),
@@ -186,7 +183,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       [
         "An alert fires when both windows reach its burn rate, for any client group. Before the run, all requests are assumed to have been good.",
         "In a total outage, every request fails immediately. Add the clients' timeout if requests hang, and the alert's evaluation interval. Requests that never complete fire no alert.",
-        hasClosedLoop &&
+        closedLoop.length > 0 &&
           "Closed-loop clients send fewer requests while they wait. Independent users would spend the budget faster, and fire the alerts sooner.",
       ].filter((line) => line !== false),
     ),
@@ -239,6 +236,7 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
       slo: own[0]!,
       runs: own,
       normal: controls,
+      isClosedLoop: runs[0]!.closedLoop.includes(name),
       tooShort: later.change ?? tooShort,
       isMetLater: later.isMet,
       inconclusive: later.harm ?? (hasShown ? undefined : inconclusive),
@@ -388,13 +386,14 @@ function formatSteadyUse({ normal: runs, tooShort }: Group): string {
   );
 }
 
-function formatUse({ runs, isOngoing, inconclusive }: Group, hasClosedLoop: boolean): string {
+function formatUse({ runs, isOngoing, inconclusive, isClosedLoop }: Group): string {
   if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
-  return `${isOngoing || hasClosedLoop || inconclusive !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
+  return `${isOngoing || isClosedLoop || inconclusive !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
-function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort }: Group): string {
+function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, isClosedLoop }: Group): string {
+  if (isClosedLoop) return "unknown for closed-loop clients";
   if (normal.length === 0) return "unknown, because the group has no normal traffic";
   if (tooShort !== undefined) return "unknown";
   const left = 1 - mean(normal.map(burnRateOf));
@@ -442,7 +441,7 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   );
   const alerts =
     fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
-  return `${opening} The simulated incident uses ${formatUse(group, runs[0]!.hasClosedLoop)} of its monthly error budget${ending}. ${alerts}`;
+  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}`;
 }
 
 /** Returns whether some runs spend the error budget significantly faster than a burn rate. */

@@ -2,6 +2,7 @@
 import { formatList, formatWordList, pluralize } from "../../base/index.ts";
 import {
   checksOf,
+  formatFailedRequests,
   isBinary,
   longRunSetting,
   MIN_COMPARED_SEEDS,
@@ -245,12 +246,19 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
       index < 0 ? [] : [{ candidate, text, run: runOf(result, candidate, scenario, index) }];
     const labels = result.columns.flatMap((column) => (column.scenario === scenario ? column.label : []));
     const violated = checksOf(cell).violated.filter((name) => !labels.includes(name));
+    const isMeasured = labels.some((label) => /availability|error-|goodput/.test(label));
+    const isMissed = outcomes.some(
+      ({ status }, at) => status === "missed" && result.columns[at]!.scenario === scenario,
+    );
+    const lossy =
+      isMeasured || isMissed ? undefined : formatFailedRequests(`seed 1${where}`, cell[0]!.requests);
     const growing = cell.findIndex(({ growingBacklog }) => growingBacklog !== undefined);
     return [
       ...finding(
         cell.findIndex(({ checks }) => checks[violated[0] ?? ""] === "invalid"),
         `Violates ${formatList(violated)}${where}.`,
       ),
+      ...(lossy === undefined ? [] : finding(0, `${lossy} No criterion measures the availability.`)),
       ...finding(
         growing,
         `A backlog that no requirement limits keeps growing${where}: ${cell[growing]?.growingBacklog ?? ""}.`,

@@ -1,7 +1,8 @@
-import { pluralize, countLeading, formatDuration, valueAt } from "../../base/index.ts";
+import { pluralize, countLeading, formatDuration, percentile, sum, valueAt } from "../../base/index.ts";
 import { stepAt, type Node } from "../../runtime/index.ts";
 import {
   inFlightAt,
+  mergeSeries,
   REQUEST_BIN_US,
   sumBins,
   type ClientGroupEvidence,
@@ -429,14 +430,80 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
   if (growth && value !== null) return { value, bounds: [value, Infinity], note: growth };
   const range = isOpen && value !== Infinity ? computeBounds(request, value, run) : undefined;
   const ends = range ? [range.low, range.high] : [value ?? 0, bestCase ?? value ?? 0];
-  const note = text ?? objective.note ?? (value === null ? whyMissing(request, run) : undefined);
+  const omission =
+    value === null || coverage === undefined
+      ? undefined
+      : findOmission({ request, bounded }, value, coverage, run);
+  if (omission !== undefined) ends.push(omission.worst);
+  const note =
+    text ?? objective.note ?? omission?.note ?? (value === null ? whyMissing(request, run) : undefined);
   return {
     value,
-    ...(ends[0] !== ends[1] && { bounds: [Math.min(...ends), Math.max(...ends)] }),
+    ...(new Set(ends).size > 1 && { bounds: [Math.min(...ends), Math.max(...ends)] }),
     ...(note !== undefined && { note }),
     ...(transient !== undefined && { transient }),
     ...(coverage && { requests: coverage.covered }),
   };
+}
+
+/** A successful request blocks its client if it takes this many times the typical latency. */
+const BLOCKING_LATENCY = 10;
+
+/**
+ * Returns the value that a latency or availability would have if closed-loop clients had kept sending while they
+ * waited for failed or stalled requests, and those further requests had done as badly (coordinated omission; Tene 2013).
+ * Returns undefined if that makes no difference. For clients that wait without end, see `countUnsent`.
+ */
+function findOmission(
+  { request, bounded }: Objective,
+  value: number,
+  { requests, covered }: Coverage,
+  run: RunView,
+): { worst: number; note: string } | undefined {
+  const { name, of, endpoint, fromUs = 0 } = request;
+  const toUs = Math.min(request.toUs ?? Infinity, run.untilUs);
+  const isLatency = isLatencyMetric(name);
+  if (!isLatency && name !== AVAILABILITY && name !== ERROR_RATE) return undefined;
+  const countsFailures =
+    !isLatency || !bounded.some((other) => other.name === AVAILABILITY && hasSameScope(other, request));
+  const inScope = new Set(
+    run.cluster.nodes.filter((node) => of?.includes(node.name) !== false).map(({ spec }) => spec.group ?? ""),
+  );
+  const afterUs = (us: number): number => Math.max(0, toUs - Math.max(fromUs, us));
+  let omitted = 0;
+  for (const group of followUp(run, request).groups) {
+    if (group.closedLoopClients === 0 || !inScope.has(group.name)) continue;
+    const own = Array.from(group.operations).filter(([operation]) => operation === (endpoint ?? operation));
+    const { byStart, byEnd } = mergeSeries(own.map(([, series]) => series));
+    const meansUs = byStart.latencyUs.flatMap((us, row) => (us > 0 ? us / byStart.succeeded[row]! : []));
+    const usualUs = Math.max(
+      REQUEST_BIN_US,
+      percentile(
+        meansUs.sort((a, b) => a - b),
+        0.5,
+      ) || 0,
+    );
+    // The time in failed requests is the sum of their ends less that of their starts, within the time span.
+    const failedUs =
+      sum(byStart.timesUs.map((us, row) => byStart.failed[row]! * afterUs(us + usualUs))) -
+      sum(byEnd.timesUs.map((us, row) => byEnd.failed[row]! * afterUs(us)));
+    const stalledUs = byStart.timesUs.map((us, row) => {
+      const count = byStart.succeeded[row]!;
+      const latencyUs = byStart.latencyUs[row]! / count;
+      return latencyUs > BLOCKING_LATENCY * usualUs ? count * (afterUs(us) - afterUs(us + latencyUs)) : 0;
+    });
+    const blockedUs = (countsFailures ? Math.max(0, failedUs) : 0) + (isLatency ? sum(stalledUs) : 0);
+    const activeUs = Math.max(REQUEST_BIN_US, group.closedLoopClients * (toUs - fromUs) - blockedUs);
+    omitted += Math.round((sumBins(byStart, fromUs, toUs).requests * blockedUs) / activeUs);
+  }
+  if (omitted === 0) return undefined;
+  const note = `closed-loop clients did not send about ${pluralize(omitted, "request")} while they waited. Give them a \`rate\``;
+  if (isLatency)
+    return exceedsUnserved(LATENCY.exec(name)?.[2] ?? "mean", covered, omitted)
+      ? { worst: Infinity, note }
+      : undefined;
+  const sent = requests / (requests + omitted);
+  return { worst: name === AVAILABILITY ? value * sent : 1 - (1 - value) * sent, note };
 }
 
 /**

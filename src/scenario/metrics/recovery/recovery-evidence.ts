@@ -1792,7 +1792,7 @@ export function hangingCalls(
     const startsUs = state === undefined ? [] : (program.recovery?.outstanding?.(state) ?? []);
     const oldestUs = startsUs.reduce((minUs, us) => (us > fromUs ? Math.min(minUs, us) : minUs), Infinity);
     if (oldestUs < toUs)
-      return `a call of ${name} still holds capacity after ${formatTime(nowUs - oldestUs)} without a response`;
+      return `a call of ${name} still holds capacity after ${formatTime(Math.max(nowUs, toUs) - oldestUs)} without a response`;
   }
   return undefined;
 }
