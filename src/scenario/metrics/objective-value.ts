@@ -484,15 +484,17 @@ function findOmission(
       ) || 0,
     );
     // The time in failed requests is the sum of their ends less that of their starts, within the time span.
-    const failedUs =
-      sum(byStart.timesUs.map((us, row) => byStart.failed[row]! * afterUs(us + usualUs))) -
+    const failedAfter = (delayUs: number): number =>
+      sum(byStart.timesUs.map((us, row) => byStart.failed[row]! * afterUs(us + delayUs))) -
       sum(byEnd.timesUs.map((us, row) => byEnd.failed[row]! * afterUs(us)));
+    // Failures block nothing if they take no longer than other requests.
+    const failedUs = failedAfter(usualUs) > 0 ? failedAfter(0) : 0;
     const stalledUs = byStart.timesUs.map((us, row) => {
       const count = byStart.succeeded[row]!;
       const latencyUs = byStart.latencyUs[row]! / count;
       return latencyUs > BLOCKING_LATENCY * usualUs ? count * (afterUs(us) - afterUs(us + latencyUs)) : 0;
     });
-    const blockedUs = (countsFailures ? Math.max(0, failedUs) : 0) + (isLatency ? sum(stalledUs) : 0);
+    const blockedUs = (countsFailures ? failedUs : 0) + (isLatency ? sum(stalledUs) : 0);
     const activeUs = Math.max(REQUEST_BIN_US, group.closedLoopClients * (toUs - fromUs) - blockedUs);
     omitted += Math.round((sumBins(byStart, fromUs, toUs).requests * blockedUs) / activeUs);
   }
