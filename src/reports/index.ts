@@ -10,6 +10,6 @@ export { REPORT_FORMATS, writeReport } from "./formats.ts";
 export { picturesOf, toHtml, type Picture } from "./html.ts";
 export { observeRun, type ObservedRun, type ObservedSource } from "./observe-run.ts";
 export * from "./study/cell-text.ts";
+export { drawTradeOffs } from "./study/draw-trade-offs.ts";
 export { findingsOf, type Finding, type PointFinding, type StudyFindings } from "./study/findings.ts";
-export * from "./study/front-chart.ts";
 export { summarizeStudy, type StudySummary } from "./study/summary.ts";

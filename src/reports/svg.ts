@@ -13,7 +13,7 @@ export function figureSvg(title: string, width: number, height: number, marks: r
       .map(([tone, values]) => `.${tone}{color:${values[scheme]}}`)
       .join("") + `text{fill:${TONE_COLORS.ink[scheme]}}svg>rect,.paper{fill:${BACKGROUND[scheme]}}`;
   const styles = [
-    "text{font:12px system-ui,sans-serif}.title{font-size:14px;font-weight:600}",
+    "text{font:12px system-ui,sans-serif}.title{font-size:14px}.title,.strong{font-weight:600}.quiet{opacity:.7}",
     ".middle{text-anchor:middle}.end{text-anchor:end}path{stroke-linecap:round;stroke-linejoin:round}",
     `${colors(0)}@media(prefers-color-scheme:dark){${colors(1)}}`,
   ];
@@ -25,7 +25,19 @@ export function widthOf(label: string): number {
   return Math.ceil(label.length * CHARACTER_WIDTH);
 }
 
-/** @param className - Any of `title`, `middle` and `end`. */
+/** Breaks a label after spaces and hyphens into lines of at most `width` pixels. An ellipsis marks what is cut off. */
+export function wrap(label: string, width: number, maxLines: number): string[] {
+  const length = Math.max(2, Math.floor(width / CHARACTER_WIDTH));
+  const pattern = new RegExp(`(?! )(?:.{1,${length}}(?:$|(?= )|(?<=-))|.{${length}})`, "gu");
+  const lines = Array.from(label.matchAll(pattern));
+  return lines
+    .slice(0, maxLines)
+    .map(({ 0: line, index }, at) =>
+      at === maxLines - 1 && lines.length > maxLines ? `${label.slice(index, index + length - 1)}…` : line,
+    );
+}
+
+/** @param className - Any of `title`, `strong`, `quiet`, `middle` and `end`. */
 export function text(x: number, y: number, content: string, className?: string): string {
   const position = { x: x.toFixed(1), y: y.toFixed(1) };
   return element("text", { ...position, ...(className && { class: className }) }, escapeText(content));

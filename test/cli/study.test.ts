@@ -101,7 +101,7 @@ it("writes the matrix, a figure and the trade-off point", async () => {
   expect(markdown).toContain(
     "| small | <20 ms>; **missed** | <730.00> |\n| large | <10 ms>; met | <1,460.00> |",
   );
-  expect(markdown).toMatch(/!\[cost, lower is better; latency mean, lower is better\]\(.*\.svg\)/);
+  expect(markdown).toMatch(/!\[Meets every requirement: large\. Misses a requirement: small\.\]\(.*\.svg\)/);
   expect(markdown).toMatch(
     /### Trade-off points.*Improves latency mean: 20 ms → 10 ms.*Worsens cost: 730.00 → 1,460.00/s,
   );

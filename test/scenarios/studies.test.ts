@@ -1,7 +1,9 @@
 /** The results that docs/studies.md states. They come from `precomputed/`, which precomputed.test.ts keeps up to date. */
 import { expect, test } from "vitest";
 import { createExperimentWorker, runExperiment, Study, studyJobs } from "../../src/experiments/index.ts";
-import { findingsOf, summarizeStudy } from "../../src/reports/index.ts";
+import { drawTradeOffs, findingsOf, summarizeStudy } from "../../src/reports/index.ts";
+import { tradeOffsOf } from "../../src/reports/study/trade-offs.ts";
+import { widthOf } from "../../src/reports/svg.ts";
 import { openResultTable } from "../../src/ui/run/worker-pool/result-cache.ts";
 import { loadRunSource } from "../../src/ui/run/worker-pool/run-source.ts";
 import { createInlineWorkerPool } from "../ui/pages/sweep/inline-worker-pool.ts";
@@ -18,7 +20,7 @@ async function load(name: string) {
     summary.candidates.find((one) => one.name === candidate)!.scenarios.find((one) => one.name === scenario)!;
   const mean = (candidate: string, scenario: string, index = 0): number =>
     cell(candidate, scenario).criteria[index]!.estimate!.value;
-  return { ...summary, cell, mean };
+  return { ...summary, result, cell, mean };
 }
 
 test("synchronous replication trades write latency and availability for durability", async () => {
@@ -71,4 +73,54 @@ test("no store is both linearizable and available when the majority is cut off",
   expect([mean("asynchronous backups", partition, 1) > 0, mean("fenced backups", partition, 1)]).toEqual([true, 0]);
   // One round trip of about 10 ms to the client, and another to the replicas.
   expect(mean("Raft", "no fault") / mean("single node", "no fault")).toBeCloseTo(2, 0);
+});
+
+/** Returns each row of a study's figure: its group, its name, and the panels in which it is not among the best. */
+async function figureOf(name: string) {
+  const { rows, panels } = tradeOffsOf((await load(name)).result);
+  const flawsOf = (row: number): string[] =>
+    panels.flatMap(({ scenario, label, cells }) => (cells[row]!.rating === "best" ? [] : `${cells[row]!.rating} ${label.split(" ")[0]!} in ${scenario}`));
+  return rows.map((row, index) => [row.group, row.name, flawsOf(index)] as const);
+}
+
+test("the figure shows which candidates meet the requirements, what each gives up, and which are dominated", async () => {
+  expect(await figureOf("checkout")).toEqual([
+    ["Meets every requirement", "services (chosen)", ["worse latency in normal", "worse cost in normal"]],
+    ["Misses a requirement", "monolith", ["missed availability in slow provider"]],
+    ["Misses a requirement", "monolith with bulkhead", ["missed availability in sale"]],
+  ]);
+  expect((await figureOf("read-scaling")).map(([group, name]) => [group, name])).toEqual([
+    ["Meets every requirement", "cache"],
+    ["Meets every requirement", "shards"],
+    ["Meets every requirement; dominated by shards", "read replicas"],
+    ["Misses a requirement", "one database"],
+  ]);
+});
+
+test("the figure of the stores shows CAP and PACELC", async () => {
+  const flaws = new Map((await figureOf("stores")).map(([, name, own]) => [name, own]));
+  const [weaker, unavailable, slower] = ["worse strongest in all scenarios", "worse availability in majority partition", "worse write-latency in no fault"];
+  for (const [name, own] of flaws) expect(own.includes(weaker) || own.includes(unavailable), name).toBe(true);
+  expect(flaws.get("Raft")).toEqual([slower, unavailable, "worse latency in slow replica"]);
+  expect(flaws.get("multi-leader")).toEqual([weaker]);
+  // Without this panel, a single node would seem to dominate the replicated stores that are linearizable.
+  expect(flaws.get("single node")).toContain("worse availability in node crash");
+});
+
+test.each(["replication", "checkout", "read-scaling", "stores"])("the labels in the figure of %s do not overlap at any width", async (name) => {
+  const { result } = await load(name);
+  for (let width = 300; width <= 1900; width += 37) {
+    const { svg } = drawTradeOffs(result, width);
+    expect(svg).not.toMatch(/NaN|undefined|Infinity/);
+    const labels = Array.from(svg.matchAll(/<text x="(.*?)" y="(.*?)"(.*?)>(.*?)</g), ([, x, y, style, text]) => {
+      const size = widthOf(text!.replaceAll(/&.*?;/g, "x"));
+      const left = Number(x) - (style!.includes("end") ? size : 0);
+      return { text, left, right: left + size, y: Number(y) };
+    });
+    expect(labels.length).toBeGreaterThan(20);
+    const overlapping = labels.filter(
+      (one) => one.right > width || labels.some((other) => other !== one && Math.abs(other.y - one.y) < 12 && one.left < other.right && other.left < one.right),
+    );
+    expect(overlapping, `${width} px`).toEqual([]);
+  }
 });

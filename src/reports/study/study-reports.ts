@@ -21,8 +21,8 @@ import {
   runOf,
   withInterval,
 } from "./cell-text.ts";
+import { drawTradeOffs } from "./draw-trade-offs.ts";
 import { findingsOf, flawOf, type Finding, type PointFinding, type StudyFindings } from "./findings.ts";
-import { defaultAxes, drawFront } from "./front-chart.ts";
 
 export async function writeTradeoffs(context: ReportContext): Promise<string[]> {
   const { doc } = context;
@@ -131,21 +131,18 @@ function describeCandidate({ description, set }: CandidateResult): string {
   );
 }
 
-/** Returns the matrix, the Pareto front, and the trade-off and sensitivity points. */
+/** Returns the figure, the matrix, the Pareto front, and the trade-off and sensitivity points. */
 function evidence(doc: ReportDocument, result: StudyResult, findings: StudyFindings): string[] {
-  const axes = defaultAxes(result);
-  const chart = axes && drawFront(result, axes);
+  const figure = result.candidates.length > 1 ? drawTradeOffs(result) : undefined;
   return [
     "### Results",
+    ...(figure === undefined ? [] : doc.svgFigure(figure.svg, figure.title, escape(figure.caption))),
     `${describeMethod(result)} Each value links to its worst run.`,
     ...result.plan.scenarios.flatMap((scenario, index) => [
       `**${escape(scenario.name)}.** ${escape(describeScenario(scenario))}`,
       ...matrixTable(doc, result, index),
     ]),
-    ...section("Pareto front", [
-      ...list(findings.front.map(escape)),
-      ...(chart === undefined ? [] : doc.svgFigure(chart.svg, chart.title, escape(chart.caption))),
-    ]),
+    ...section("Pareto front", list(findings.front.map(escape))),
     ...section("Trade-off points", pointList(doc, findings.tradeOffPoints)),
     ...section("Sensitivity points", pointList(doc, findings.sensitivityPoints)),
   ];

@@ -8,11 +8,8 @@ import {
   type StudyResult,
 } from "../../../experiments/index.ts";
 import {
-  axisColumns,
-  columnLabel,
-  defaultAxes,
   describeMethod,
-  drawFront,
+  drawTradeOffs,
   findingsOf,
   type Finding,
   type PointFinding,
@@ -22,6 +19,7 @@ import { useSize } from "../../shared/browser/use-size.ts";
 import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { docHash, withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
+import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { commandLine } from "../../views/experiments/command-line.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command } from "../../views/experiments/experiment-parts.tsx";
@@ -96,6 +94,7 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
       </div>
       {result !== undefined && findings !== undefined && (
         <>
+          {result.candidates.length > 1 && <TradeOffFigure {...{ result }} />}
           <StudyMatrix {...{ result, open }} />
           <p className="second">
             {describeMethod(result)} Select a cell to open its runs.{" "}
@@ -105,7 +104,6 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
             {findings.front.length > 0 && (
               <section aria-label="Pareto front">
                 <h3>Pareto front</h3>
-                <FrontChart {...{ result }} />
                 <TextList texts={findings.front} />
               </section>
             )}
@@ -145,37 +143,17 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
   );
 }
 
-function FrontChart({ result }: { readonly result: StudyResult }): ReactNode {
+function TradeOffFigure({ result }: { readonly result: StudyResult }): ReactNode {
   const ref = useRef<HTMLElement>(null);
-  const { width } = useSize(ref);
-  const [chosen, setChosen] = useState<readonly [number, number]>();
-  const axes = useMemo(() => chosen ?? defaultAxes(result), [chosen, result]);
-  const chart = axes && width > 0 ? drawFront(result, axes, width) : undefined;
+  // The figure's text is 12 px high. In projector mode, it is drawn narrower and then enlarged.
+  const width = Math.floor((useSize(ref).width * 12) / useTextSize());
+  const figure = useMemo(() => (width > 0 ? drawTradeOffs(result, width) : undefined), [result, width]);
   return (
-    <figure ref={ref}>
-      {axes !== undefined && chart !== undefined && (
+    <figure ref={ref} className="study-figure">
+      {figure !== undefined && (
         <>
-          <img src={`data:image/svg+xml,${encodeURIComponent(chart.svg)}`} alt={chart.title} />
-          <div className="actions">
-            {(["Horizontal axis", "Vertical axis"] as const).map((label, axis) => (
-              <label key={label}>
-                {label}{" "}
-                <select
-                  value={axes[axis]}
-                  onChange={({ target }) =>
-                    setChosen(axis === 0 ? [Number(target.value), axes[1]] : [axes[0], Number(target.value)])
-                  }
-                >
-                  {axisColumns(result).map((at) => (
-                    <option key={at} value={at}>
-                      {columnLabel(result, result.columns[at]!)}
-                    </option>
-                  ))}
-                </select>
-              </label>
-            ))}
-          </div>
-          <figcaption className="second">{chart.caption}</figcaption>
+          <img src={`data:image/svg+xml,${encodeURIComponent(figure.svg)}`} alt={figure.title} />
+          <figcaption className="second">{figure.caption}</figcaption>
         </>
       )}
     </figure>
