@@ -1,6 +1,9 @@
 import { expect } from "vitest";
+import { renderSVG } from "uqr";
 import { study } from "../../src/index.ts";
-import { browserTest, screenshot } from "./browser.ts";
+import { generatedRunHash } from "../../src/ui/run/worker-pool/run-source.ts";
+import { ENGINE } from "../../src/scenario/index.ts";
+import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { clickWhenPresent, waitForRun, until, fingerprintOf } from "./run-page-steps.ts";
 
 browserTest("a study computes the same result as Node, and a cell opens its runs", async ({ visit }) => {
@@ -26,6 +29,43 @@ browserTest("a study computes the same result as Node, and a cell opens its runs
   await page.evaluate(() => void (location.hash += "&workspace=report&report=adr"));
   await page.getByText(/this is one run of a study \(services in normal\)/).waitFor();
   expect(problems).toEqual([]);
+});
+
+browserTest("a teacher's own study opens with the same result in a fresh profile", async ({ openPage }) => {
+  const text = `lightcone: 2
+title: My own study
+services: { api: { concurrency: 1, serviceTime: exponential(20ms) } }
+clients: { users: { calls: api, rate: 10/s } }
+run: { until: 5s }
+study:
+  seeds: 3
+  candidates: { small: {}, large: { services.api.concurrency: 4 } }
+  minimize: latency mean`;
+  const hash = await generatedRunHash({ engine: ENGINE, file: "mine.yaml", text, seed: "1" }, 0);
+  const { page, problems } = await openPage(`${hash.replace("#/", "#/study/")}?set=clients.users.rate=20/s`);
+  await page.getByRole("button", { name: "Use 6 seeds" }).click();
+  await page.getByText(/^12 runs/).waitFor();
+  const figure = await page.locator(".study-figure img").getAttribute("src");
+  const matrix = await page.locator(".study-matrix").textContent();
+  await page.getByRole("button", { name: "Share" }).click();
+  const link = await page.getByRole("textbox", { name: "Link to this experiment" }).inputValue();
+  expect(await page.getByRole("img", { name: "QR code of the link" }).getAttribute("src")).toContain(
+    encodeURIComponent(renderSVG(link, { border: 2 })),
+  );
+  expect(await axeFindings(page.getByRole("dialog"))).toEqual([]);
+
+  const student = await openPage(new URL(link).hash);
+  await student.page.getByText(/^12 runs/).waitFor();
+  expect(await student.page.locator(".study-matrix").textContent()).toBe(matrix);
+  expect(await student.page.locator(".study-figure img").getAttribute("src")).toBe(figure);
+
+  await page.getByRole("button", { name: "Projector mode" }).click();
+  await until("the figure's text of 12 px is enlarged to 20 px", () =>
+    page
+      .locator(".study-figure img")
+      .evaluate((image: HTMLImageElement) => Math.round((12 * image.width) / image.naturalWidth) === 20),
+  );
+  expect([...problems, ...student.problems]).toEqual([]);
 });
 
 browserTest("a study can use more seeds, be canceled, and become a decision record", async ({ visit }) => {

@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
-import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { useAsync } from "../../shared/browser/use-async.ts";
 import { Grade } from "../../views/common/grade.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { QrCode } from "../../shared/components/qr-code.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { setWithUndo } from "../../shared/notice/notice-store.ts";
 import { TextButton, TextInput } from "../../shared/components/controls.tsx";
@@ -99,9 +99,7 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
             Send this text to your teacher.
             {hasQrCode && " Or let your teacher scan the code: it opens the class page with your answers."}
           </p>
-          {hasQrCode && (
-            <img className="qr-code" alt="The link that submits your answers" src={toQrCode(link)} />
-          )}
+          {hasQrCode && <QrCode {...{ link }} label="The link that submits your answers" />}
         </>
       )}
     </section>
@@ -110,8 +108,3 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
 
 /** The maximum length of the text in a QR code. A larger code is hard to scan from a screen. */
 const MAX_CHARACTERS = 1_000;
-
-/** Returns a QR code as a data URL. It is dark on light in every theme because scanners expect that. */
-function toQrCode(text: string): string {
-  return `data:image/svg+xml,${encodeURIComponent(renderSVG(text, { border: 2 }))}`;
-}

@@ -1,19 +1,18 @@
-import { useEffect, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { err, ok, type Result } from "../../../base/index.ts";
 import type { Conclusion } from "../../../session/index.ts";
 import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
-import { copyText } from "../../shared/browser/copy-text.ts";
 import { findScenario, scenarioName } from "../../shared/catalog/scenarios.ts";
 import { withWorkspaceTab } from "../../shared/navigation/route.ts";
-import { goTo, historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
-import { notify } from "../../shared/notice/notice-store.ts";
+import { goTo, historyEntryState, replaceUrl } from "../../shared/navigation/url.ts";
 import { LinkButton, OutlineButton } from "../../shared/components/controls.tsx";
 import { SiteHeader } from "../site/site-header.tsx";
 import { WorkspaceBar, type BarTab } from "../workspace/workspace-bar.tsx";
 import { experimentHash, recall, remember, type ExperimentKind } from "./experiment-memory.ts";
 import { thresholdHash } from "./experiment-urls.ts";
+import { ShareExperiment } from "./share-experiment.tsx";
 import { useSweepScenario, type SweepScenario } from "./use-sweep-scenario.ts";
 import "../common/run-result.css";
 import "./experiment.css";
@@ -89,6 +88,7 @@ interface HeaderProps extends Omit<Props, "children"> {
 
 /** The site header, the workspace bar, and the experiments that apply. */
 function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): ReactNode {
+  const [isSharing, setIsSharing] = useState(false);
   const { of, seed, set } = urlParams;
   const ref = { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
   const entry = findScenario(scenarioName(scenario?.from.source.file ?? "") ?? of);
@@ -116,8 +116,9 @@ function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): Re
         onSelect={(tab) => void openTab(tab)}
         status={scenario && scenario.largeRun === undefined && <Verdict {...{ scenario, seed }} />}
       >
-        <OutlineButton onClick={() => void copyLink()}>Share</OutlineButton>
+        <OutlineButton onClick={() => setIsSharing(true)}>Share</OutlineButton>
       </WorkspaceBar>
+      {isSharing && <ShareExperiment {...{ hash }} onClose={() => setIsSharing(false)} />}
       <nav className="experiment-kinds actions" aria-label="Experiments">
         <div className="segments">
           {offered.map((id) => (
@@ -163,9 +164,4 @@ function Verdict(props: { readonly scenario: SweepScenario; readonly seed: strin
       <ResultMark conclusion={conclusion} />
     </span>
   );
-}
-
-async function copyLink(): Promise<void> {
-  if (await copyText(linkTo(location.hash), "the link"))
-    notify({ subject: "link", text: "Copied the link to this experiment." });
 }
