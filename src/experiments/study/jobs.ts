@@ -9,6 +9,7 @@ import {
   findMetric,
   findSkippedFaults,
   findUnbilledTraffic,
+  growingBacklog as findGrowingBacklog,
   hasLoadEnded,
   isDelayed,
   limitsCount,
@@ -244,7 +245,10 @@ function measure(
     };
   });
   const skipped = findSkippedFaults(scenario, seed, cluster).find(({ isPartial }) => !isPartial);
-  const growingBacklog = report.claims.find((claim) => claim.growingBacklog !== undefined)?.growingBacklog;
+  const growingBacklog =
+    claims.length === 0
+      ? findGrowingBacklog(cluster)
+      : report.claims.find((claim) => claim.growingBacklog !== undefined)?.growingBacklog;
   const repairUs = repairTimeUs(scenario);
   return {
     fingerprint,

@@ -1,0 +1,26 @@
+import { expect, it } from "vitest";
+import { study } from "../../src/index.ts";
+
+// Both designs acknowledge a message at once, and the smaller one costs less. A worker handles 10 messages per second.
+it.each([
+  ["5/s", "require: metric(availability) > 90%", ["one worker"]],
+  ["15/s", "require: metric(availability) > 90%", []],
+  ["5/s", "maximize: availability", ["one worker"]],
+  ["15/s", "maximize: availability", []],
+])("a cheaper design dominates only if it keeps up with %s (%s)", async (rate, criterion, dominatedBy) => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+prices: { replicaHour: 1 }
+services:
+  jobs: { program: queue, consumer: worker, prefetch: 1 }
+  worker: { replicas: 1, concurrency: 1, serviceTime: 100ms }
+clients: { users: { calls: jobs, rate: ${rate}, arrivals: constant, mix: { write: 1 } } }
+network: { latency: 0ms }
+run: { until: 30s }
+study:
+  seeds: 3
+  candidates: { one worker: {}, three workers: { services.worker.replicas: 3, services.jobs.prefetch: 3 } }
+  ${criterion}
+`);
+  expect(candidates[1]!.dominatedBy).toEqual(dominatedBy);
+});
