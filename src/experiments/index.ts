@@ -58,7 +58,7 @@ export { MAX_STUDY_SEEDS } from "../scenario/index.ts";
 export { isBinary } from "./study/criteria.ts";
 export type { Observation } from "./study/jobs.ts";
 export { MIN_COMPARED_SEEDS, type Outcome } from "./study/outcomes.ts";
-export { cellSettingsOf, planStudy, type StudyPlan } from "./study/plan.ts";
+export { cellSettingsOf, decisionSettingsOf, planStudy, type StudyPlan } from "./study/plan.ts";
 export { Study } from "./study/study.ts";
 export * from "./sweep/provenance.ts";
 export * from "./sweep/plan-sweep.ts";

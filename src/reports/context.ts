@@ -1,5 +1,5 @@
 /** The contract between report formats and the front ends that run them. */
-import type { Experiment, JobType } from "../experiments/index.ts";
+import type { Experiment, JobType, StudyPlan } from "../experiments/index.ts";
 import type { AssumedSetting } from "../scenario/index.ts";
 import type { ReportDocument, ReportSubject } from "./document.ts";
 import type { ObservedRun, ObservedSource } from "./observe-run.ts";
@@ -43,6 +43,8 @@ export interface ReportContext {
   readonly seed: string;
   readonly options: ReportOptions;
   readonly assumedSettings: readonly AssumedSetting[];
+  /** Set if the format `describesDecision` and the scenario has a study. `asWritten` lacks the decision's settings. */
+  readonly study?: { readonly plan: StudyPlan; readonly asWritten: ReportContext };
 }
 
 export interface ReportFormat {
@@ -60,6 +62,8 @@ export interface ReportFormat {
   readonly hasOwnSeeds?: boolean;
   /** Whether the scenario's warnings follow, because `write` does not list them. Default: false. */
   readonly addsWarnings?: boolean;
+  /** Whether `subject` and `doc` have the settings of the study's `decision`, if there is one. Default: false. */
+  readonly describesDecision?: boolean;
   /** Whether a design document includes this format's sections. Default: false. */
   readonly isPartOfDesign?: boolean;
   /**

@@ -51,10 +51,14 @@ const MAX_URLS_LENGTH = 500_000;
 export class ReportDocument {
   readonly #subject: ReportSubject;
   readonly #params: readonly Param[];
-  readonly #links = new Map<string, { readonly label: string; readonly run: RunRef }>();
-  readonly #figures: Report["figures"][number][] = [];
-  readonly #diagrams: Diagram[] = [];
-  #isIncomplete = false;
+  /** The settings that precede those of each run. */
+  #set: SweepSet = [];
+  #parts = {
+    links: new Map<string, { readonly label: string; readonly run: RunRef }>(),
+    figures: [] as Report["figures"][number][],
+    diagrams: [] as Diagram[],
+    isIncomplete: false,
+  };
 
   /** @param params - The parameters of the scenario, by whose names settings can override each other. */
   constructor(subject: ReportSubject, params: readonly Param[]) {
@@ -62,11 +66,21 @@ export class ReportDocument {
     this.#subject = subject;
   }
 
+  /** Returns a view of the same document that adds settings to every run that it links to or replays. */
+  withSettings(set: SweepSet): ReportDocument {
+    const view = new ReportDocument(this.#subject, this.#params);
+    view.#set = [...this.#set, ...set];
+    view.#parts = this.#parts;
+    return view;
+  }
+
   /** Links a text to a run. The URL goes at the end of the document, which keeps the text easy to edit. */
-  link(text: string, run: RunRef): string {
+  link(text: string, ref: RunRef): string {
+    const run = { ...ref, set: [...this.#set, ...ref.set] };
     const key = JSON.stringify([run.set, run.seed, run.atUs]);
-    if (!this.#links.has(key)) this.#links.set(key, { label: `run-${this.#links.size + 1}`, run });
-    return `[${escape(text)}][${this.#links.get(key)!.label}]`;
+    if (!this.#parts.links.has(key))
+      this.#parts.links.set(key, { label: `run-${this.#parts.links.size + 1}`, run });
+    return `[${escape(text)}][${this.#parts.links.get(key)!.label}]`;
   }
 
   /** Links every number in a text to a run. */
@@ -100,30 +114,30 @@ export class ReportDocument {
 
   /** Returns the blocks of a diagram: its Mermaid source, and its caption, which is Markdown. */
   diagram(diagram: Diagram, caption: string): string[] {
-    this.#diagrams.push(diagram);
+    this.#parts.diagrams.push(diagram);
     return [codeBlock("mermaid", diagram.mermaid), `Figure ${this.#figureCount}: ${caption}`];
   }
 
   get #figureCount(): number {
-    return this.#figures.length + this.#diagrams.length;
+    return this.#parts.figures.length + this.#parts.diagrams.length;
   }
 
   /** Records that a limit stopped a run, so that some conclusions are missing. The CLI then exits with code 2. */
   markIncomplete(): void {
-    this.#isIncomplete = true;
+    this.#parts.isIncomplete = true;
   }
 
   #image(svg: string, title: string): string {
     const name = `${this.#subject.stem}.figure-${this.#figureCount + 1}.svg`;
     const path = encodeURIComponent(name).replaceAll("(", "%28").replaceAll(")", "%29");
-    this.#figures.push({ name, path, svg });
+    this.#parts.figures.push({ name, path, svg });
     return `![${escape(title)}](${path})`;
   }
 
   /** Returns a code block with the command that replays a run. */
   #command({ set, seed }: RunRef): string {
     const { argument, source } = this.#subject;
-    const flags = formatSettingFlags({ set: [...source.set, ...set], params: this.#params });
+    const flags = formatSettingFlags({ set: [...source.set, ...this.#set, ...set], params: this.#params });
     const line = `npx lightcone run ${shellQuote(argument)} --seed ${shellQuote(seed)}${flags}`;
     return codeBlock("sh", line);
   }
@@ -131,30 +145,30 @@ export class ReportDocument {
   /** Joins the blocks, and appends the URLs of their links. Links that exceed the budget become plain text. */
   async finish(title: string, blocks: readonly string[]): Promise<Report> {
     // The first link to each run takes precedence over links to other times in it.
-    const byRun = Map.groupBy(this.#links.values(), ({ run }) => JSON.stringify([run.set, run.seed]));
+    const byRun = Map.groupBy(this.#parts.links.values(), ({ run }) => JSON.stringify([run.set, run.seed]));
     const firsts = Array.from(byRun.values(), ([first]) => first!);
     const urls = new Map<string, string>();
     let length = 0;
-    for (const { label, run } of new Set([...firsts, ...this.#links.values()])) {
+    for (const { label, run } of new Set([...firsts, ...this.#parts.links.values()])) {
       const url = await this.#urlOf(run);
       length += url.length;
       if (length > MAX_URLS_LENGTH && urls.size > 0) break;
       urls.set(label, url);
     }
-    const omitted = this.#links.size - urls.size;
+    const omitted = this.#parts.links.size - urls.size;
     const notice = `The report omits ${pluralize(omitted, "link")} to other runs or times, because each would repeat the scenario's text.`;
     const body = [`# ${escape(title)}`, ...blocks, ...(omitted === 0 ? [] : [notice])]
       .join("\n\n")
       .replaceAll(LINK, (link, text: string, label: string) => (urls.has(label) ? link : text));
-    const definitions = Array.from(this.#links.values()).flatMap(({ label }) =>
+    const definitions = Array.from(this.#parts.links.values()).flatMap(({ label }) =>
       urls.has(label) ? `[${label}]: <${urls.get(label)!}>` : [],
     );
     return {
       title,
       markdown: `${body}\n\n${definitions.join("\n")}\n`,
-      figures: this.#figures,
-      diagrams: this.#diagrams,
-      isIncomplete: this.#isIncomplete,
+      figures: this.#parts.figures,
+      diagrams: this.#parts.diagrams,
+      isIncomplete: this.#parts.isIncomplete,
     };
   }
 

@@ -13,6 +13,7 @@ import { writeCapacity } from "./operations/capacity.ts";
 import { writeRunbook } from "./operations/runbook.ts";
 import { writeSlo } from "./operations/slo.ts";
 import { writePostmortem } from "./postmortem/postmortem.ts";
+import { withDecision } from "./study/described-design.ts";
 import { writeAdr, writeTradeoffs } from "./study/study-reports.ts";
 
 export const REPORT_FORMATS: readonly ReportFormat[] = [
@@ -51,6 +52,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     options: ["growth"],
     isPartOfDesign: true,
     addsWarnings: true,
+    describesDecision: true,
     write: writeCapacity,
   },
   {
@@ -60,6 +62,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
       "The objectives, their attainment and error budgets, and how soon each burn-rate alert fires.",
     isPartOfDesign: true,
     addsWarnings: true,
+    describesDecision: true,
     write: writeSlo,
   },
   {
@@ -78,6 +81,7 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     get options() {
       return [...new Set(designParts().flatMap(({ options = [] }) => options))];
     },
+    describesDecision: true,
     write: (context) => writeDesign(context, designParts()),
   },
 ];
@@ -98,8 +102,10 @@ export interface ReportRequest extends Omit<ReportContext, "doc"> {
  */
 export async function writeReport(format: ReportFormat, request: ReportRequest): Promise<Report> {
   const { subject, params, title, seed, assumedSettings } = request;
-  const doc = new ReportDocument(subject, params);
-  const blocks = await format.write({ ...request, doc });
+  const asWritten = { ...request, doc: new ReportDocument(subject, params) };
+  const context = format.describesDecision === true ? await withDecision(asWritten) : asWritten;
+  const { doc } = context;
+  const blocks = await format.write(context);
   return doc.finish(`${format.label}: ${title}`, [
     "This draft comes from simulation. Its links open the runs behind it, and each **TODO** needs a person.",
     ...(assumedSettings.length === 0
@@ -108,7 +114,7 @@ export async function writeReport(format: ReportFormat, request: ReportRequest):
           "**Its predictions depend on settings that were assumed, not measured.** See Assumed settings, at the end.",
         ]),
     ...blocks,
-    ...(format.addsWarnings === true ? await warningsSection(request) : []),
+    ...(format.addsWarnings === true ? await warningsSection(context) : []),
     ...assumptionsSection(assumedSettings),
     `Simulated with ${doc.link(format.hasOwnSeeds ? ENGINE : `${ENGINE} and seed ${seed}`, { set: [], seed, atUs: 0 })}.`,
   ]);
@@ -119,7 +125,7 @@ async function warningsSection({
   host,
   seed,
   assumedSettings,
-}: ReportRequest): Promise<string[]> {
+}: ReportContext): Promise<string[]> {
   const { report } = await host.observe({ ...source, seed, set: [...source.set, ["claims", "[]"]] });
   const repeated = describeAssumptions(assumedSettings);
   const warnings = (report.warnings ?? []).filter((one) => !repeated.includes(one));

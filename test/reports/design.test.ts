@@ -73,8 +73,11 @@ run: { until: 3s }`),
     const slow = SERVICE.replace("(1ms)", "(400ms)").replace("10/s", "2/s").replace("50ms", "5s");
     const text = textOf(await reportOf("design", sourceOf(`title: Studied${slow}${study}`)));
     for (const subject of ["this document", "This plan", "This report"])
-      expect(text).toContain(`${subject} describes the scenario as written, which is the design "today"`);
-    expect(text).toContain('The chosen design, "larger", can behave differently.');
+      expect(text).toContain(`${subject} describes the chosen design, "larger", without`);
+    // 2 requests per second hold 0.8 of 8 slots.
+    expect(text).toContain("| api (concurrency) | 10% | 20 req/s |");
+    // The study still compares all candidates.
+    expect(text).toMatch(/^\| today \|/m);
     expect(text).toContain('The study tries faults in "hiccup".');
     expect(text).not.toContain("No fault is injected");
     expect(text.match(/^#+ (Trade-off study|Results)$/gm)).toEqual(["## Trade-off study", "### Results"]);

@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { loadPrograms } from "../../src/scenario/index.ts";
+import { createSession } from "../../src/session/index.ts";
 import { reportOf } from "./report-of.ts";
 
 beforeAll(() => loadPrograms());
@@ -41,6 +42,26 @@ run: { until: 4s }`,
     // P(latency > t) = exp(-(μ - λ) t) is 10% at λ = 100 - ln 10 / 0.05 = 53.9, after ln(53.9 / 25) / ln 1.1 months.
     expectToContain(text, /is missed in (\S+) to (\S+) months/, 8.07);
     expect(text).toContain("The simulation confirms");
+  });
+
+  it("names the resource with the highest utilization, although others are slower, smaller or called more often", async () => {
+    const text = await textOf(
+      "capacity",
+      small(
+        `web: { concurrency: 200, serviceTime: 10ms, calls: [auth, cache, cache, cache, db, db, search], policy: { timeout: 1min } },
+  auth: { concurrency: 1, serviceTime: 40ms }, cache: { concurrency: 3, serviceTime: 20ms },
+  db: { replicas: 2, concurrency: 2, serviceTime: 200ms }, search: { concurrency: 20, serviceTime: 500ms }`,
+        "users: { calls: web, rate: 4/s, policy: { timeout: 1min } }",
+      ),
+    );
+    // By the utilization law, a resource saturates at slots / (visits × service time).
+    expect(text.match(/^\| (?!web)\w+ \(concurrency\).*req\/s/gm)).toEqual([
+      "| db (concurrency) | 40% | 10 req/s", // 4 / (2 × 0.2 s)
+      "| auth (concurrency) | 16% | 25 req/s", // 1 / 0.04 s
+      "| search (concurrency) | 10% | 40 req/s", // 20 / 0.5 s
+      "| cache (concurrency) | 8% | 50 req/s", // 3 / (3 × 0.02 s)
+    ]);
+    expectToContain(text, /db saturates at (\S+) to (\S+) req/, 10);
   });
 
   it("blames a missed SLO on the load if requests only wait, but not if they are slow at any load", async () => {
@@ -307,12 +328,64 @@ run: { until: 16s }`;
     expect(text).toContain("node loss (design: two)");
   });
 
+  it("runs the scenario's own faults with the chosen design", async () => {
+    const study = `study:
+  candidates: { one: {}, two: { services.db.replicas: 2, services.web.policy: { preset: failover, timeout: 20ms, deadline: 500ms } } }
+  require: metric(availability) > 99%
+  decision: two`;
+    const text = await textOf("runbook", `${shop("{ at: 4s, crash: db1, for: 2s }")}\n${study}`);
+    expect(text).toContain("Of 1 simulated failure, **none causes");
+    expect(text).toMatch(/db1.* \(design: two\)/);
+  });
+
   it("says what to add to a scenario without a fault or a load", async () => {
     await expect(textOf("runbook", shop(""))).rejects.toThrow("add one to `faults`");
     await expect(
       textOf("runbook", "cluster: { nodes: 3, program: raft }\nrun: { until: 1s }"),
     ).rejects.toThrow("add clients");
   });
+});
+
+describe("a scenario with a study", () => {
+  const yaml = `${small(API.replace("{", "{ errorRate: 50%,"), users("5/s"))}claims: [{ description: Requests fail., expect: "metric(availability) < 1" }]
+study:
+  candidates: { today: {}, larger: { services.api: { concurrency: 4, serviceTime: 200ms } } }
+  minimize: latency mean`;
+  const source = { file: "test.yaml", text: `lightcone: 2\ntitle: Test\n${yaml}`, set: [] };
+
+  it.each(["capacity", "slo"])(
+    "is described as written in the format %s if it has no decision",
+    async (format) => {
+      expect(await textOf(format, yaml)).toContain(
+        'describes the scenario as written, which is the design "today",',
+      );
+    },
+  );
+
+  it.each([
+    ["capacity", /api \(concurrency\) \| \[?25%/],
+    ["slo", /\| users \|[^|]*\| \[?100%/],
+  ])(
+    "has a %s report on the decision, whose links and commands run that design",
+    async (format, expected) => {
+      const decided = { ...source, set: [["study.decision", "larger"] as const] };
+      const { markdown } = await reportOf(format, decided, { galleryName: "test" });
+      expect(markdown).toContain('describes the chosen design, "larger",');
+      expect(markdown).toMatch(expected);
+      const queries = Array.from(markdown.matchAll(/^\[run-\d+\]: <.*?\?(.*)>$/gm), ([, query]) => query!);
+      expect(queries.length).toBeGreaterThan(0);
+      for (const query of queries) {
+        const set = new URLSearchParams(query)
+          .getAll("set")
+          .map((one) => one.split(/=(.*)/s, 2) as [string, string]);
+        const opened = await createSession(() => 0).open({ ...source, set });
+        expect(opened.ok).toBe(true);
+        expect(set).toContainEqual(["services.api", '{"concurrency":4,"serviceTime":"200ms"}']);
+      }
+      for (const [command] of markdown.matchAll(/^npx lightcone run .*/gm))
+        expect(command).toContain('"concurrency":4');
+    },
+  );
 });
 
 it("runs a decision record's study with the number of seeds that the user chose", async () => {

@@ -22,7 +22,7 @@ import { faultCandidates, removalOf, triggersOf, type Candidate } from "../count
 import { harmOf, harmsOf } from "../counterfactuals/evidence.ts";
 import { planMitigations, runToEnd, type MitigationPlan } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
-import { cellSettingsOf, planStudy } from "../study/plan.ts";
+import { cellSettingsOf, decisionSettingsOf, planStudy, type StudyPlan } from "../study/plan.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
 import { findSymptoms, type Symptom } from "./symptoms.ts";
@@ -38,6 +38,8 @@ export type RunbookOutput = readonly IsolatedFailure[] | FailureStudy | Response
 
 export interface IsolatedFailure {
   readonly name: string;
+  /** The name of the scenario's own fault, without that of the design. */
+  readonly trigger?: string;
   /** The settings of a run with only this failure, and of one without it. */
   readonly failing: SweepSet;
   readonly normal: SweepSet;
@@ -104,7 +106,36 @@ export function runRunbookJob(source: SweepSource, job: RunbookJob): Parsed<Runb
   }
 }
 
+/** Lists the scenario's own failures, for the study's decision if there is one, and then those of the study. */
 function listFailures(source: SweepSource, scenario: Scenario, seed: string): Parsed<IsolatedFailure[]> {
+  const { study } = scenario.document;
+  const planned =
+    study === undefined || study.cell !== undefined
+      ? ok(undefined)
+      : planStudy(source, [study.decision ?? Object.keys(study.candidates)[0]!]);
+  if (!planned.ok) return planned;
+  const plan = planned.value;
+  const set = plan === undefined ? [] : decisionSettingsOf(plan);
+  const chosen = parseVariant(source, set);
+  if (!chosen.ok) return chosen;
+  const failures = [
+    ...ownFailures({ ...source, set: [...source.set, ...set] }, chosen.value, seed).map((one) => ({
+      ...one,
+      name: set.length === 0 ? one.name : `${one.name} (design: ${plan!.decision!})`,
+      failing: [...set, ...one.failing],
+      normal: [...set, ...one.normal],
+    })),
+    ...(plan === undefined ? [] : qualityScenarios(source, study!, plan, seed)),
+  ];
+  return failures.length > 0
+    ? ok(failures)
+    : refusal(
+        source,
+        "a runbook requires a failure; add one to `faults`, such as { at: 10s, crash: NODE, for: 5s }",
+      );
+}
+
+function ownFailures(source: SweepSource, scenario: Scenario, seed: string): IsolatedFailure[] {
   const all = triggersOf(scenario, seed);
   const changes = new Map(all.map((one) => [one, reconfigurationOf(source, scenario, one)]));
   const reverts = all.filter((one) => changes.get(one)?.isRevert === true);
@@ -116,20 +147,13 @@ function listFailures(source: SweepSource, scenario: Scenario, seed: string): Pa
   const normal = removalOf(all);
   const failures: IsolatedFailure[] = triggers.map((one) => ({
     name: one.name,
+    trigger: one.name,
     failing: removalOf(all.filter((other) => other !== one && !undoes(other, one))),
     normal,
   }));
   if (triggers.length > 1)
     failures.push({ name: "all faults of the scenario together", failing: [], normal, isCombination: true });
-  const studied = qualityScenarios(source, scenario, seed);
-  if (!studied.ok) return studied;
-  failures.push(...studied.value);
-  return failures.length > 0
-    ? ok(failures)
-    : refusal(
-        source,
-        "a runbook requires a failure; add one to `faults`, such as { at: 10s, crash: NODE, for: 5s }",
-      );
+  return failures;
 }
 
 /** Returns the settings that a `reconfigure` changes, and whether it gives them their initial values. */
@@ -159,26 +183,22 @@ function reconfigurationOf(
   };
 }
 
-/** Returns the quality scenarios of a study that add faults, for the chosen design or else the first one. */
+/** Returns the quality scenarios of a study that add faults, for the only candidate of `plan`. */
 function qualityScenarios(
   source: SweepSource,
-  { document: { study } }: Scenario,
+  study: NonNullable<Scenario["document"]["study"]>,
+  plan: StudyPlan,
   seed: string,
-): Parsed<IsolatedFailure[]> {
-  if (study === undefined || study.cell !== undefined) return ok([]);
-  const candidate = study.decision ?? Object.keys(study.candidates)[0]!;
-  const plan = planStudy(source, [candidate]);
-  if (!plan.ok) return plan;
-  return ok(
-    plan.value.scenarios.flatMap(({ name }, index) => {
-      const { faults = [], overrides = {} } = study.scenarios[name]!;
-      const failing = cellSettingsOf(plan.value, 0, index);
-      const parsed = parseVariant(source, failing);
-      if (!parsed.ok || (overrides[candidate]?.faults ?? faults).length === 0) return [];
-      const normal = [...failing, ...removalOf(faultCandidates(parsed.value, seed))];
-      return { name: `${name} (design: ${candidate})`, failing, normal };
-    }),
-  );
+): IsolatedFailure[] {
+  const candidate = plan.candidates[0]!.name;
+  return plan.scenarios.flatMap(({ name }, index) => {
+    const { faults = [], overrides = {} } = study.scenarios[name]!;
+    const failing = cellSettingsOf(plan, 0, index);
+    const parsed = parseVariant(source, failing);
+    if (!parsed.ok || (overrides[candidate]?.faults ?? faults).length === 0) return [];
+    const normal = [...failing, ...removalOf(faultCandidates(parsed.value, seed))];
+    return { name: `${name} (design: ${candidate})`, failing, normal };
+  });
 }
 
 function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: string): Parsed<FailureStudy> {

@@ -136,6 +136,16 @@ export function cellSettingsOf(plan: StudyPlan, candidate: number, scenario: num
   return [...plan.cells[candidate]![scenario]!.set, ["study.cell", JSON.stringify(name)]];
 }
 
+/**
+ * Returns the settings of the chosen design outside any quality scenario, or none if it is the scenario as written. They
+ * remove the scenario's claims and metrics, which are about another design.
+ */
+export function decisionSettingsOf({ candidates, decision }: StudyPlan): SweepSet {
+  const chosen = candidates.find(({ name }) => name === decision);
+  if (chosen === undefined || chosen.isAsWritten) return [];
+  return [...chosen.set, ...evaluationOf([], []), ["study.cell", JSON.stringify(chosen.name)]];
+}
+
 class Planner {
   readonly #source: SweepSource;
   readonly #base: Scenario;

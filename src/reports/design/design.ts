@@ -1,6 +1,6 @@
 /** Writes a design document: what the system consists of, what held in its runs, and the sections of other formats. */
 import { formatList, formatTime, InvalidInputError, pluralize } from "../../base/index.ts";
-import { variantJobs, type StudyPlan } from "../../experiments/index.ts";
+import { decisionSettingsOf, variantJobs } from "../../experiments/index.ts";
 import { describeAssumptions, labelOfCheck, reportedChecks, type RunResult } from "../../scenario/index.ts";
 import type { RunDiagrams } from "../../session/index.ts";
 import type { ReportContext, ReportFormat } from "../context.ts";
@@ -8,7 +8,7 @@ import { containerBlocks, sequenceBlocks } from "../diagrams/blocks.ts";
 import { blank, code, escape, list, prose, table, type ReportDocument, type RunRef } from "../document.ts";
 import type { ObservedRun } from "../observe-run.ts";
 import { runAll, seedsFrom } from "../run-all.ts";
-import { describedDesign, studyPlanOf } from "../study/described-design.ts";
+import { describedDesign } from "../study/described-design.ts";
 
 /** The number of seeds with which the checks and claims are tested. */
 const RUNS = 5;
@@ -21,17 +21,16 @@ export async function writeDesign(context: ReportContext, parts: readonly Report
   const results = await runSeeds(context);
   if (results.some(({ exceededLimit }) => exceededLimit !== undefined)) doc.markIncomplete();
   const run = { set: [], seed };
-  const study = await studyPlanOf(context);
   return [
     blank("Authors, reviewers, date and status."),
-    ...describedDesign(study, "Except where it names a design, this document describes"),
+    ...describedDesign(context, "Except where it names a design, this document describes"),
     "## Context and goals",
     blank("Which problem does this design solve, and what is out of scope?"),
     "## Architecture",
     ...containerBlocks(doc, observed.diagrams!.architecture, run),
     ...requestsSection(doc, observed.diagrams!, run),
-    ...guaranteesSection(doc, results),
-    ...failuresSection(context, observed, results, study),
+    ...guaranteesSection(context, results),
+    ...failuresSection(context, observed, results),
     ...(await partsOf(context, parts)),
     "## Limits of the model",
     ...list(observed.modelLimits.map(prose)),
@@ -84,7 +83,7 @@ const VERDICTS = [
   ["valid", "Held"],
 ] as const;
 
-function guaranteesSection(doc: ReportDocument, results: readonly RunResult[]): string[] {
+function guaranteesSection({ doc, study }: ReportContext, results: readonly RunResult[]): string[] {
   const checks = results.flatMap((result) =>
     [...reportedChecks(result.checks), ...(result.skippedChecks ?? [])].map((check): Finding => {
       const { name, verdict, why, scope, expected } = check;
@@ -117,10 +116,16 @@ function guaranteesSection(doc: ReportDocument, results: readonly RunResult[]): 
         return [name, verdict === "invalid" ? `**${outcome}**` : outcome, prose(detail)];
       },
     );
+  const omitsClaims = study !== undefined && decisionSettingsOf(study.plan).length > 0;
   return [
     "## Guarantees",
+    ...(omitsClaims
+      ? [
+          "The scenario's `claims` are not about the chosen design. For its requirements, see Trade-off study.",
+        ]
+      : []),
     checks.length + claims.length === 0
-      ? "No guarantee was tested. Add `checks`, such as `linearizable`, or `claims` to the scenario."
+      ? `No guarantee was tested. Add \`checks\`, such as \`linearizable\`,${omitsClaims ? "" : " or `claims`"} to the scenario.`
       : `The scenario ran with ${results.length} seeds. A property that held in these runs can still fail with another seed, load or fault; \`lightcone fuzz\` searches for violations of checks. Each result links to the run that its evidence comes from.`,
     ...table(["Check", "Result", "Evidence"], rowsOf(checks)),
     ...table(["Claim of the scenario", "Result", "Evidence"], rowsOf(claims)),
@@ -129,14 +134,13 @@ function guaranteesSection(doc: ReportDocument, results: readonly RunResult[]): 
 }
 
 function failuresSection(
-  { doc, assumedSettings }: ReportContext,
+  { doc, assumedSettings, study }: ReportContext,
   observed: ObservedRun,
   results: readonly RunResult[],
-  study: StudyPlan | undefined,
 ): string[] {
   const repeated = describeAssumptions(assumedSettings);
   const { report } = observed;
-  const studied = (study?.scenarios ?? [])
+  const studied = (study?.plan.scenarios ?? [])
     .filter((one) => one.faults.length > 0)
     .map(({ name }) => `"${name}"`);
   const faults = [...new Map(observed.faults.map((one) => [`${one.timeUs} ${one.text}`, one])).values()];
@@ -151,7 +155,7 @@ function failuresSection(
         ]),
     faults.length === 0
       ? studied.length > 0
-        ? `The runs below are of the scenario as written, which has no fault with seed ${escape(seed)}.`
+        ? `The runs below are outside those quality scenarios, and have no fault with seed ${escape(seed)}.`
         : `No fault is injected in the run with seed ${escape(seed)}. To test a failure, add it to \`faults\`.`
       : `These faults start or end in the run with seed ${escape(seed)}. The results below reflect all of them together.`,
     ...table(
@@ -188,11 +192,11 @@ function failuresSection(
 /** Returns a section for each format: its blocks with their headings one level lower, or why it does not apply. */
 async function partsOf(context: ReportContext, parts: readonly ReportFormat[]): Promise<string[]> {
   const blocks: string[] = [];
-  for (const { label, options = [], write } of parts) {
+  for (const { label, options = [], describesDecision, write } of parts) {
     const heading = `## ${label}`;
     blocks.push(heading);
     try {
-      const own = await write(context);
+      const own = await write(describesDecision === true ? context : (context.study?.asWritten ?? context));
       // A format that is one section under its own label already has the right levels.
       blocks.push(...(own[0] === heading ? own.slice(1) : own.map((block) => block.replace(/^#+ /, "#$&"))));
     } catch (error) {

@@ -20,7 +20,7 @@ import type { ReportContext } from "../context.ts";
 import { blank, escape, list, table, type ReportDocument, type RunRef } from "../document.ts";
 import { drawChart } from "../draw-chart.ts";
 import { runAll, seedsFrom } from "../run-all.ts";
-import { describedDesign, studyPlanOf } from "../study/described-design.ts";
+import { describedDesign } from "../study/described-design.ts";
 import { formatObjective } from "./slo.ts";
 
 /** Compound growth by the fraction `rate` in each `period`. */
@@ -116,7 +116,7 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
             ),
           ]),
     ].join(" "),
-    ...describedDesign(await studyPlanOf(context), "This plan describes"),
+    ...describedDesign(context, "This plan describes"),
     ...(unreached === undefined
       ? compareWithEstimate(projection, saturation, bottleneck)
       : [

@@ -138,7 +138,12 @@ async function respondTo(
   harmless: readonly FailureStudy[],
 ): Promise<Pick<Entry, "design" | "actions">> {
   const { source } = subject;
-  const job = { kind: "responses", seed, study, harmless: harmless.map(({ name }) => name) } as const;
+  const job = {
+    kind: "responses",
+    seed,
+    study,
+    harmless: harmless.flatMap(({ trigger }) => trigger ?? []),
+  } as const;
   const [{ design, actions }] = (await runAll(host, runbookJobs(source), [job], "Planning mitigations")) as [
     Responses,
   ];

@@ -25,7 +25,7 @@ import { BURN_ALERTS, MONTH_US, type GroupSlo } from "../../scenario/index.ts";
 import type { ReportContext } from "../context.ts";
 import { blank, escape, list, table, type ReportDocument, type RunRef } from "../document.ts";
 import { runAll, seedsFrom } from "../run-all.ts";
-import { describedDesign, studyPlanOf } from "../study/described-design.ts";
+import { describedDesign } from "../study/described-design.ts";
 
 /** One client group in the runs of all seeds. */
 interface Group {
@@ -128,7 +128,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
   return [
     "## Summary",
     doc.cite(headline(groups[0]!, runs), run),
-    ...describedDesign(await studyPlanOf(context), "This report describes"),
+    ...describedDesign(context, "This report describes"),
     ...doc.figure(chart, "by the time at which they complete", run),
     "## Attainment",
     ...table(

@@ -1,12 +1,26 @@
-/** Says which design a report describes if it runs the scenario as written, and not the candidates of its study. */
+/** Selects the design that a report describes if it does not compare the candidates of the scenario's study. */
 import { formatList, InvalidInputError } from "../../base/index.ts";
-import { studyJobs, type StudyPlan } from "../../experiments/index.ts";
+import { decisionSettingsOf, studyJobs, type StudyPlan } from "../../experiments/index.ts";
 import type { ReportContext } from "../context.ts";
 import { escape } from "../document.ts";
 import { runAll } from "../run-all.ts";
 
+/** Returns a context whose runs and links have the settings of the study's decision, if there is one. */
+export async function withDecision(asWritten: ReportContext): Promise<ReportContext> {
+  const plan = await studyPlanOf(asWritten);
+  if (plan === undefined) return asWritten;
+  const { subject, doc } = asWritten;
+  const set = decisionSettingsOf(plan);
+  return {
+    ...asWritten,
+    subject: { ...subject, source: { ...subject.source, set: [...subject.source.set, ...set] } },
+    doc: doc.withSettings(set),
+    study: { plan, asWritten },
+  };
+}
+
 /** Returns the plan of the scenario's study, or undefined if it has no valid one. */
-export async function studyPlanOf({ subject, host }: ReportContext): Promise<StudyPlan | undefined> {
+async function studyPlanOf({ subject, host }: ReportContext): Promise<StudyPlan | undefined> {
   try {
     const [plan] = await runAll(
       host,
@@ -22,23 +36,17 @@ export async function studyPlanOf({ subject, host }: ReportContext): Promise<Stu
 }
 
 /**
- * Returns one Markdown block, or none without a study.
+ * Returns one Markdown block that names the design, or none without a study.
  *
  * @param subject - The start of the sentence, such as "This plan describes".
  */
-export function describedDesign(plan: StudyPlan | undefined, subject: string): string[] {
-  if (plan === undefined) return [];
-  const same = plan.candidates.filter(({ isAsWritten }) => isAsWritten).map(({ name }) => name);
+export function describedDesign({ study }: ReportContext, subject: string): string[] {
+  if (study === undefined) return [];
+  const { decision, candidates } = study.plan;
+  const same = candidates.filter(({ isAsWritten }) => isAsWritten).map(({ name }) => `"${name}"`);
+  const match = same.length === 0 ? "none of the study's candidates" : `the design ${formatList(same)}`;
+  const which = candidates.length === 1 && same.length === 1 ? "" : ` which is ${match},`;
   const design =
-    same.length === 0
-      ? "none of the study's candidates"
-      : `the design ${formatList(same.map((name) => `"${name}"`))}`;
-  const decision =
-    plan.decision === undefined || same.includes(plan.decision)
-      ? ""
-      : ` The chosen design, "${plan.decision}", can behave differently.`;
-  const which = plan.candidates.length === 1 && same.length === 1 ? "" : ` which is ${design},`;
-  return [
-    escape(`${subject} the scenario as written,${which} without the study's quality scenarios.${decision}`),
-  ];
+    decision === undefined ? `the scenario as written,${which}` : `the chosen design, "${decision}",`;
+  return [escape(`${subject} ${design} without the study's quality scenarios.`)];
 }
