@@ -1,4 +1,4 @@
-import type { PairOutcome } from "./pair.ts";
+import type { PairOutcome } from "./lessons/pair.ts";
 import type { Value } from "../history/index.ts";
 import type {
   AssumedSetting,

@@ -6,7 +6,7 @@ import {
   withSimulatedValues,
   type CapacityText,
 } from "../scenario/index.ts";
-import type { Branch } from "./branch.ts";
+import type { Branch } from "./branches/branch.ts";
 
 /** Implements `SessionApi.capacity`. */
 export function capacityOf(

@@ -16,9 +16,9 @@ import {
   warningsOf,
 } from "../scenario/index.ts";
 import type { Measurements, RunForecast, RunReport } from "./api.ts";
-import type { Branch } from "./branch.ts";
-import { formatMetric } from "./format-metric.ts";
-import { pairOutcome } from "./pair.ts";
+import type { Branch } from "./branches/branch.ts";
+import { formatMetric } from "./text/format-metric.ts";
+import { pairOutcome } from "./lessons/pair.ts";
 
 /**
  * Maximum total number of events in the additional runs that confirm a verdict. The limit is in events because a wall-clock

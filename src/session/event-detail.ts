@@ -3,7 +3,7 @@ import { countLeading, formatFaultLabel, valueAt } from "../base/index.ts";
 import { EventKind, type Cluster, type Note } from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, type Trace } from "../kernel/index.ts";
 import type { EventDetail } from "./api.ts";
-import { formatTraceEvent } from "./event-sentence.ts";
+import { formatTraceEvent } from "./text/event-sentence.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Limits on the displayed causal chain, in lines and in events. */

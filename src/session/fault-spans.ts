@@ -7,7 +7,7 @@ import type { Cluster, Note } from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
 import { disturbancesOf, sparePeriodsOf } from "../scenario/index.ts";
 import type { FaultSpan } from "./api.ts";
-import type { Branch } from "./branch.ts";
+import type { Branch } from "./branches/branch.ts";
 import type { Timeline } from "./timeline.ts";
 
 /**

@@ -7,7 +7,7 @@ import {
 } from "../runtime/index.ts";
 import type { Trace } from "../kernel/index.ts";
 import type { FollowResult, FollowQuery, HopInfo } from "./api.ts";
-import { formatShortValue } from "./short-text.ts";
+import { formatShortValue } from "./text/short-text.ts";
 
 /** Maximum number of records to scan per call, which takes a few tens of milliseconds. */
 const MAX_RECORDS = 100_000;

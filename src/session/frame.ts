@@ -16,7 +16,7 @@ import {
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import { callTotalsOf } from "../scenario/index.ts";
 import type { Frame, InFlight, LinkFrame, NodeFrame } from "./api.ts";
-import { formatDiskCell, formatMessagePayload } from "./event-labels.ts";
+import { formatDiskCell, formatMessagePayload } from "./text/event-labels.ts";
 import { replicaValuesOf } from "./replica-values.ts";
 
 /**

@@ -3,14 +3,20 @@ export * from "./api.ts";
 export type * from "./diagrams/diagram-data.ts";
 export { exportFactsOf } from "./exports/run-facts.ts";
 export { faultSpansOf } from "./fault-spans.ts";
-export { editedFileName, runName } from "./run-name.ts";
-export { withoutOutdatedVariants } from "./figure-variants.ts";
+export { editedFileName, runName } from "./text/run-name.ts";
+export { withoutOutdatedVariants } from "./lessons/figure-variants.ts";
 export { LINK_VERSION, pack, unpack } from "./link-codec.ts";
-export { lessonFiles, withKey } from "./lesson-files.ts";
-export { lessonSeedOf, pathTo, squashBranches, toLessonRun, withPath } from "./lesson-run.ts";
-export { comparedCommand, isPairInSync, pairBranch, secondSideOf, withSecondSide } from "./pair-branch.ts";
-export { pairHeadline, pairOutcome } from "./pair.ts";
-export { scenarioOf } from "./scenario-of.ts";
+export { lessonFiles, withKey } from "./lessons/lesson-files.ts";
+export { lessonSeedOf, pathTo, squashBranches, toLessonRun, withPath } from "./lessons/lesson-run.ts";
+export {
+  comparedCommand,
+  isPairInSync,
+  pairBranch,
+  secondSideOf,
+  withSecondSide,
+} from "./lessons/pair-branch.ts";
+export { pairHeadline, pairOutcome } from "./lessons/pair.ts";
+export { scenarioOf } from "./branches/scenario-of.ts";
 export { storyOf } from "./story.ts";
 export { createSession } from "./session.ts";
 export type { CapacityText, Conclusion, Diagnosis, Figure } from "../scenario/index.ts";
@@ -41,6 +47,6 @@ export {
   formatIntervalBounds,
   halfWidthOf,
   roundOutward,
-} from "./format-metric.ts";
-export { describeScaledRun, describeScaledRunCost, type ScaledRunText } from "./scaled-run-text.ts";
-export { formatRequestCounts } from "./request-counts.ts";
+} from "./text/format-metric.ts";
+export { describeScaledRun, describeScaledRunCost, type ScaledRunText } from "./text/scaled-run-text.ts";
+export { formatRequestCounts } from "./text/request-counts.ts";

@@ -27,9 +27,9 @@ import {
   regionMembers,
 } from "../scenario/index.ts";
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
-import { hasOwnQuestion, isLessonDetached, type Branch } from "./branch.ts";
-import { outdatesVariants } from "./figure-variants.ts";
-import { editedFileName } from "./run-name.ts";
+import { hasOwnQuestion, isLessonDetached, type Branch } from "./branches/branch.ts";
+import { outdatesVariants } from "./lessons/figure-variants.ts";
+import { editedFileName } from "./text/run-name.ts";
 
 /** Session-level information about a run that its branch and cluster do not provide. */
 export interface RunInfoContext {

@@ -27,15 +27,15 @@ import {
   type StepsQuery,
   type StoryLine,
 } from "./api.ts";
-import { questionWrittenFor, type Branch } from "./branch.ts";
-import type { ChangeFunctions, RetentionLimits } from "./branches.ts";
-import type { CommonPrefix } from "./divergence.ts";
+import { questionWrittenFor, type Branch } from "./branches/branch.ts";
+import type { ChangeFunctions, RetentionLimits } from "./branches/branches.ts";
+import type { CommonPrefix } from "./branches/divergence.ts";
 import type { ExportInput } from "./exports/export-input.ts";
 import type * as FaultSpans from "./fault-spans.ts";
 import { frameOf } from "./frame.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
-import { openRun, saveTree, type OpenedRun } from "./saved.ts";
+import { openRun, saveTree, type OpenedRun } from "./branches/saved.ts";
 
 interface SessionState extends OpenedRun {
   /**
@@ -84,19 +84,19 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
   const api: SessionApi = {
     async prepare() {
       // Ignore failures. Any call that needs the module imports it again.
-      await import("./change.ts").catch(() => undefined);
+      await import("./branches/change.ts").catch(() => undefined);
     },
     open: (source) =>
       enqueueParse(async () => {
         const scenario = await parseWithoutYaml(source);
         if (scenario !== undefined) return begin(openRun(source, scenario, retention));
-        const { loadProgramsIn, openSource } = await import("./open-saved.ts");
+        const { loadProgramsIn, openSource } = await import("./branches/open-saved.ts");
         await loadProgramsIn(source.text);
         return begin(openSource(source, retention));
       }),
     restore: (saved) =>
       enqueueParse(async () => {
-        const { loadProgramsIn, openSaved } = await import("./open-saved.ts");
+        const { loadProgramsIn, openSaved } = await import("./branches/open-saved.ts");
         await loadProgramsIn(saved.text);
         return begin(openSaved(saved, retention));
       }),
@@ -110,7 +110,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
         const { eventDetail } = await import("./event-detail.ts");
         return eventDetail(current().branches.timelineOf(shownBranch(branch)), index);
       }),
-    edit: (change) => enqueueParse(async () => edit(current(), change, await import("./change.ts"))),
+    edit: (change) => enqueueParse(async () => edit(current(), change, await import("./branches/change.ts"))),
     undo: () => enqueue(() => goTo(current(), (shown) => current().branches.before(shown))),
     redo: () => enqueue(() => goTo(current(), (shown) => current().branches.after(shown))),
     show: (branch, fresh) => enqueue(() => choose(current(), shownBranch(branch), fresh === true)),
@@ -160,7 +160,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
       enqueueExclusive(async () => {
         // `check` validates scenario text while the user types. Load the code of all programs now, because the user may
         // type the name of any of them.
-        const [{ findErrors }] = await Promise.all([import("./open-saved.ts"), loadPrograms()]);
+        const [{ findErrors }] = await Promise.all([import("./branches/open-saved.ts"), loadPrograms()]);
         return findErrors(text, open?.source.file ?? "scenario.yaml");
       }),
     capacity: (text, addsSimulated) =>
@@ -431,7 +431,7 @@ async function followRequests(open: SessionState, branch: Branch, of: FollowQuer
 }
 
 async function divergence(open: SessionState, a: Branch, b: Branch): Promise<Divergence | undefined> {
-  const { findBranchDivergence } = await import("./divergence.ts");
+  const { findBranchDivergence } = await import("./branches/divergence.ts");
   const key = `${a.id} ${b.id}`;
   const equal = open.equal.get(key) ?? { records: 0, entries: 0 };
   open.equal.set(key, equal);

@@ -13,7 +13,7 @@ import {
 import type { CheckView, StoryLine } from "./api.ts";
 import { lastingFaults } from "./exports/trace-event.ts";
 import { faultSpansOf } from "./fault-spans.ts";
-import { formatShortValue } from "./short-text.ts";
+import { formatShortValue } from "./text/short-text.ts";
 
 /** The run in which a violation was found: its recorded data, and access to any past state. */
 export interface RecordedRun {

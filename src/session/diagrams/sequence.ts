@@ -9,7 +9,7 @@ import {
   type Span,
 } from "../../runtime/index.ts";
 import { plannedFaults } from "../../scenario/index.ts";
-import type { Branch } from "../branch.ts";
+import type { Branch } from "../branches/branch.ts";
 import type { Timeline } from "../timeline.ts";
 import type { RequestSequence, SequenceMessage, SequenceStep } from "./diagram-data.ts";
 

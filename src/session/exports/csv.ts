@@ -1,8 +1,8 @@
 import { csvFormatRow } from "d3-dsv";
 import { EventKind } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import { formatMessagePayload } from "../event-labels.ts";
-import { formatTraceEvent } from "../event-sentence.ts";
+import { formatMessagePayload } from "../text/event-labels.ts";
+import { formatTraceEvent } from "../text/event-sentence.ts";
 import { nodeName, type ExportInput } from "./export-input.ts";
 import { isMessage, kindName, pendingKindName } from "./record-lists.ts";
 

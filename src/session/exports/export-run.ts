@@ -1,5 +1,5 @@
 import { standaloneText } from "../../scenario/index.ts";
-import { runName } from "../run-name.ts";
+import { runName } from "../text/run-name.ts";
 import { csvRows } from "./csv.ts";
 import { savedRunOf, type ExportInput } from "./export-input.ts";
 import type { ExportedFile, ExportFormat } from "./format.ts";
@@ -7,7 +7,7 @@ import { jepsenLines } from "./jepsen.ts";
 import { otlpPieces } from "./otlp.ts";
 import { perfettoLines } from "./perfetto.ts";
 import { isDrop } from "../../runtime/index.ts";
-import { formatTraceEvent } from "../event-sentence.ts";
+import { formatTraceEvent } from "../text/event-sentence.ts";
 import { formatEmbeddedRun } from "./embedded-run.ts";
 import { messagesByCause, type RecordLists } from "./record-lists.ts";
 import { NO_CAUSE, NO_NODE, type Trace } from "../../kernel/index.ts";

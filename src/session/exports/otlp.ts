@@ -1,6 +1,6 @@
 import { createDigest, formatDigest, mixString } from "../../base/index.ts";
 import { EventKind } from "../../runtime/index.ts";
-import { formatTraceEvent } from "../event-sentence.ts";
+import { formatTraceEvent } from "../text/event-sentence.ts";
 import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { savedRunOf, type ExportInput } from "./export-input.ts";
 import { serviceOf, SPAN_KIND, spansByNode, type Attributes, type OtlpSpan } from "./otlp-spans.ts";

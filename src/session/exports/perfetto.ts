@@ -1,7 +1,7 @@
 import { EventKind, isDrop, type FaultPayload, type Note } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import { formatMessagePayload } from "../event-labels.ts";
-import { formatTraceEvent } from "../event-sentence.ts";
+import { formatMessagePayload } from "../text/event-labels.ts";
+import { formatTraceEvent } from "../text/event-sentence.ts";
 import { stopsProcess } from "../analysis/trace/node-history.ts";
 import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { savedRunOf, type ExportInput } from "./export-input.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun, parseScenario, type Scenario, type SettingText } from "../../../src/scenario/index.ts";
-import { applyChange } from "../../../src/session/change.ts";
+import { applyChange } from "../../../src/session/branches/change.ts";
 
 const TEXT = `lightcone: 2
 title: Test

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createSession } from "../../src/session/index.ts";
+import { createSession } from "../../../src/session/index.ts";
 
 it("finds the timeout that one run retries and the other fails, although the next events are the same", async () => {
   const text = `lightcone: 2

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { createSession, type Change, type SessionApi } from "../../src/session/index.ts";
-import { applyValidEdit } from "./small-run.ts";
+import { createSession, type Change, type SessionApi } from "../../../src/session/index.ts";
+import { applyValidEdit } from "../small-run.ts";
 
 const TEXT = `lightcone: 2
 title: Test

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { createSession, withoutOutdatedVariants } from "../../src/session/index.ts";
+import { createSession, withoutOutdatedVariants } from "../../../src/session/index.ts";
 
 const ORIGINAL = readFileSync("scenarios/overload/hedged-requests.yaml", "utf8");
 

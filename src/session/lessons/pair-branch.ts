@@ -1,5 +1,5 @@
-import { shellQuote } from "../base/index.ts";
-import type { PairInfo, RunInfo, SavedBranch, SavedRun } from "./api.ts";
+import { shellQuote } from "../../base/index.ts";
+import type { PairInfo, RunInfo, SavedBranch, SavedRun } from "../api.ts";
 
 /** Returns the branch that holds a pair's second run. */
 export function pairBranch({ sides, set }: PairInfo): SavedBranch {

@@ -5,7 +5,7 @@ import {
   formatSettingLabel,
   type InputError,
   type Result,
-} from "../base/index.ts";
+} from "../../base/index.ts";
 import {
   appendFault,
   moveFault,
@@ -15,9 +15,9 @@ import {
   removeFault,
   replaceFault,
   type Scenario,
-} from "../scenario/index.ts";
-import { differencesAt } from "./analysis/compare/differing-settings.ts";
-import type { Change } from "./api.ts";
+} from "../../scenario/index.ts";
+import { differencesAt } from "../analysis/compare/differing-settings.ts";
+import type { Change } from "../api.ts";
 import { hasOwnQuestion, isReplacement, redefinesLesson, settingsOf } from "./branch.ts";
 import { seedError } from "./saved.ts";
 

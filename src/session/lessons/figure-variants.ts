@@ -7,7 +7,7 @@ import {
   valueAtPath,
   withValueAt,
   type Figure,
-} from "../scenario/index.ts";
+} from "../../scenario/index.ts";
 
 const FIGURE = ["view", "figure"];
 

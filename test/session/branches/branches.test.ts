@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Change } from "../../src/session/index.ts";
+import type { Change } from "../../../src/session/index.ts";
 import {
   applyValidEdit,
   finish,
@@ -8,8 +8,8 @@ import {
   collectBranchData,
   openSmallSession,
   smallText,
-} from "./small-run.ts";
-import { scaledRuns } from "../thorough.ts";
+} from "../small-run.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const pauseAt = (atUs: number, node = "n2"): Change => ({
   do: "inject",

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { parseScenario } from "../../src/scenario/index.ts";
-import { lessonFiles } from "../../src/session/lesson-files.ts";
+import { parseScenario } from "../../../src/scenario/index.ts";
+import { lessonFiles } from "../../../src/session/lessons/lesson-files.ts";
 
 const text = "lightcone: 2\ntitle: Mine\ncluster: { nodes: 3, program: raft }\nrun: { until: 1s }\n";
 

@@ -1,7 +1,7 @@
-import type { BranchInfo, Change, RunInfo } from "./api.ts";
+import type { BranchInfo, Change, RunInfo } from "../api.ts";
 import type { Recipe } from "./change.ts";
-import type { Timeline } from "./timeline.ts";
-import { hasOtherSettings, type Scenario } from "../scenario/index.ts";
+import type { Timeline } from "../timeline.ts";
+import { hasOtherSettings, type Scenario } from "../../scenario/index.ts";
 
 /**
  * A branch in the tree of runs: its recipe (scenario and seed), the changes from its parent, and how much of its run

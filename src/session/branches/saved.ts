@@ -1,6 +1,6 @@
-import { err, ok, validateSeed, type InputError, type Result } from "../base/index.ts";
-import { ENGINE, type Scenario } from "../scenario/index.ts";
-import type { SavedRun, ScenarioSource } from "./api.ts";
+import { err, ok, validateSeed, type InputError, type Result } from "../../base/index.ts";
+import { ENGINE, type Scenario } from "../../scenario/index.ts";
+import type { SavedRun, ScenarioSource } from "../api.ts";
 import { Branches, type RetentionLimits } from "./branches.ts";
 
 /**

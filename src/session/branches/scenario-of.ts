@@ -1,6 +1,6 @@
-import { ok, type InputError, type Result } from "../base/index.ts";
-import type { Scenario } from "../scenario/index.ts";
-import type { SavedRun } from "./api.ts";
+import { ok, type InputError, type Result } from "../../base/index.ts";
+import type { Scenario } from "../../scenario/index.ts";
+import type { SavedRun } from "../api.ts";
 import { openSaved } from "./open-saved.ts";
 
 /** Returns the active branch of a saved run as a standalone scenario with its seed, for the CLI to run. */

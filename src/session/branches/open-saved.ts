@@ -1,7 +1,7 @@
 /** Opens scenarios and saved runs from text. The session loads this module, and with it the YAML parser, on demand. */
-import { ok, type InputError, type Result } from "../base/index.ts";
-import { dataOf, ENGINE, loadProgramsOf, parseScenario } from "../scenario/index.ts";
-import { type SavedRun, type ScenarioSource } from "./api.ts";
+import { ok, type InputError, type Result } from "../../base/index.ts";
+import { dataOf, ENGINE, loadProgramsOf, parseScenario } from "../../scenario/index.ts";
+import { type SavedRun, type ScenarioSource } from "../api.ts";
 import type { Branch } from "./branch.ts";
 import type { RetentionLimits } from "./branches.ts";
 import * as changing from "./change.ts";

@@ -1,12 +1,12 @@
 /** The wording of a scaled run, which the CLI and the web app share. */
-import { formatList, formatNumber, formatPercent } from "../base/index.ts";
+import { formatList, formatNumber, formatPercent } from "../../base/index.ts";
 import {
   agreesWithFullSize,
   describeScale,
   type ScaledMetric,
   type ScaledRunResult,
-} from "../experiments/index.ts";
-import { isBooleanMetric, maxOfMetric } from "../scenario/index.ts";
+} from "../../experiments/index.ts";
+import { isBooleanMetric, maxOfMetric } from "../../scenario/index.ts";
 import { formatMetric } from "./format-metric.ts";
 
 interface Section<Row> {

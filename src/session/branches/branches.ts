@@ -1,7 +1,7 @@
-import { err, ok, reachable, type InputError, type Result } from "../base/index.ts";
-import type { ClusterSpec } from "../runtime/index.ts";
-import { compile, countingOnly, divergeUs, type Scenario } from "../scenario/index.ts";
-import type { BranchInfo, Change, RunInfo, SavedBranch } from "./api.ts";
+import { err, ok, reachable, type InputError, type Result } from "../../base/index.ts";
+import type { ClusterSpec } from "../../runtime/index.ts";
+import { compile, countingOnly, divergeUs, type Scenario } from "../../scenario/index.ts";
+import type { BranchInfo, Change, RunInfo, SavedBranch } from "../api.ts";
 import type * as changes from "./change.ts";
 import type { Recipe } from "./change.ts";
 import {
@@ -13,7 +13,7 @@ import {
   withSettings,
   type Branch,
 } from "./branch.ts";
-import { Timeline, type TimelineOptions } from "./timeline.ts";
+import { Timeline, type TimelineOptions } from "../timeline.ts";
 
 /** Maximum total number of cached events for inactive branches (about 250 MB). */
 const MAX_CACHED_EVENTS = 2_000_000;

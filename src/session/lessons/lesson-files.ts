@@ -1,4 +1,4 @@
-import type { RunInfo } from "./api.ts";
+import type { RunInfo } from "../api.ts";
 
 /**
  * Returns a scenario and its lesson as two files in gallery format, with the scenario's `lesson` key pointing to the

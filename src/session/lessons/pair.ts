@@ -1,8 +1,8 @@
 /** A pair is a lesson that shows two runs side by side. The second run is a branch of the first. */
-import { capitalize, groupDigits } from "../base/index.ts";
-import type { RunResult } from "../scenario/index.ts";
-import type { PairInfo, RunReport } from "./api.ts";
-import { formatMetric } from "./format-metric.ts";
+import { capitalize, groupDigits } from "../../base/index.ts";
+import type { RunResult } from "../../scenario/index.ts";
+import type { PairInfo, RunReport } from "../api.ts";
+import { formatMetric } from "../text/format-metric.ts";
 
 /** One cell of a pair's outcome table. */
 export interface PairOutcome {

@@ -1,5 +1,5 @@
 /** Operations on a saved tree of branches, which find the run that a lesson describes and prepare it for sharing. */
-import type { RunInfo, SavedRun } from "./api.ts";
+import type { RunInfo, SavedRun } from "../api.ts";
 
 type Branches = SavedRun["branches"];
 

@@ -1,5 +1,5 @@
-import { groupDigits } from "../base/index.ts";
-import type { RunReport } from "./api.ts";
+import { groupDigits } from "../../base/index.ts";
+import type { RunReport } from "../api.ts";
 
 /**
  * Formats the number of requests by outcome, as the summary counts them. The history's `ok` and `fail` would contradict

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createSession } from "../../src/session/index.ts";
+import { createSession } from "../../../src/session/index.ts";
 
 test.each([
   ["clients.p.rate", "500/s", 500],

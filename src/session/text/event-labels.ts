@@ -1,5 +1,5 @@
-import { isAppendList, isRecord } from "../base/index.ts";
-import { operationName, type ClientRequest, type Cluster, type Message } from "../runtime/index.ts";
+import { isAppendList, isRecord } from "../../base/index.ts";
+import { operationName, type ClientRequest, type Cluster, type Message } from "../../runtime/index.ts";
 
 /** The cluster data needed to describe events: names, and the programs that describe their messages. */
 export type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;

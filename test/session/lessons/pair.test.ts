@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { parseScenario } from "../../src/scenario/index.ts";
+import { parseScenario } from "../../../src/scenario/index.ts";
 import {
   createSession,
   pairBranch,
   pairHeadline,
   pairOutcome,
   type RunReport,
-} from "../../src/session/index.ts";
+} from "../../../src/session/index.ts";
 
 const source = (name: string): { file: string; text: string } => {
   const file = `scenarios/pairs/${name}.yaml`;

@@ -1,4 +1,4 @@
-import type { BranchInfo } from "./api.ts";
+import type { BranchInfo } from "../api.ts";
 
 type NamedBranch = Pick<BranchInfo, "id" | "name">;
 

@@ -1,9 +1,9 @@
-import { isDeepEqual, valueAt } from "../base/index.ts";
-import type { RecordedEntry } from "../runtime/index.ts";
-import { toCanonicalJson } from "../history/index.ts";
-import type { Divergence } from "./api.ts";
-import type { Timeline } from "./timeline.ts";
-import { formatTraceEvent } from "./event-sentence.ts";
+import { isDeepEqual, valueAt } from "../../base/index.ts";
+import type { RecordedEntry } from "../../runtime/index.ts";
+import { toCanonicalJson } from "../../history/index.ts";
+import type { Divergence } from "../api.ts";
+import type { Timeline } from "../timeline.ts";
+import { formatTraceEvent } from "../text/event-sentence.ts";
 
 /** The prefix in which two runs are known to be equal. Later comparisons resume from its end. */
 export interface CommonPrefix {

@@ -1,6 +1,6 @@
-import { formatDisconnect } from "../base/index.ts";
-import { EventKind, type FaultPayload } from "../runtime/index.ts";
-import type { Trace } from "../kernel/index.ts";
+import { formatDisconnect } from "../../base/index.ts";
+import { EventKind, type FaultPayload } from "../../runtime/index.ts";
+import type { Trace } from "../../kernel/index.ts";
 import { type Names, formatMessagePayload } from "./event-labels.ts";
 
 /** Describes an event in one sentence, such as `n4 receives RequestVote from n5, term 4`. */

@@ -1,4 +1,4 @@
-import { toCanonicalJson, type Value } from "../history/index.ts";
+import { toCanonicalJson, type Value } from "../../history/index.ts";
 
 const MAX_LENGTH = 60;
 

@@ -1,6 +1,6 @@
 /** Formats numbers and metric values for people. JSON and CSV have the exact values, in the metric's own unit. */
-import { formatAvailability, formatNumber, formatTime, groupDigits, toPercent } from "../base/index.ts";
-import { isCostMetric, isFractionMetric, metricNameOf, unitOfMetric } from "../scenario/index.ts";
+import { formatAvailability, formatNumber, formatTime, groupDigits, toPercent } from "../../base/index.ts";
+import { isCostMetric, isFractionMetric, metricNameOf, unitOfMetric } from "../../scenario/index.ts";
 
 /** The unit in which a value is printed: the value is multiplied by `factor` and followed by `suffix`. */
 export interface DisplayUnit {
