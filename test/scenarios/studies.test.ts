@@ -62,7 +62,8 @@ test("a cache is the cheapest way to scale reads, and only shards scale writes",
 });
 
 test("no store is both linearizable and available when the majority is cut off", async () => {
-  const { candidates, cell, mean, tradeOffPoints } = await load("stores");
+  const { headline, candidates, cell, mean, tradeOffPoints } = await load("stores");
+  expect(headline).toBe("No single winner: 8 of 11 candidates are on the Pareto front.");
   expect(tradeOffPoints.map(({ title }) => title)).toContain('"sloppy quorum" instead of "strict quorum" (cluster.options)');
   const partition = "majority partition";
   const linearizable = candidates.filter(({ name }) => cell(name, partition).consistency === "linearizable");
@@ -84,10 +85,11 @@ async function figureOf(name: string) {
 }
 
 test("the figure shows which candidates meet the requirements, what each gives up, and which are dominated", async () => {
+  // The bulkhead rejects so few requests at the normal load that only the long runs show it.
   expect(await figureOf("checkout")).toEqual([
     ["Meets every requirement", "services (chosen)", ["worse latency in normal", "worse cost in normal"]],
     ["Misses a requirement", "monolith", ["missed availability in slow provider"]],
-    ["Misses a requirement", "monolith with bulkhead", ["missed availability in sale"]],
+    ["Misses a requirement", "monolith with bulkhead", ["unranked availability in normal", "missed availability in sale"]],
   ]);
   expect((await figureOf("read-scaling")).map(([group, name]) => [group, name])).toEqual([
     ["Meets every requirement", "cache"],

@@ -83,10 +83,7 @@ function conclude(
 ): Pick<StudyFindings, "verdict" | "headline"> {
   const { candidates, columns } = result;
   if (!columns.some(({ isRequired }) => isRequired))
-    return {
-      verdict: "valid",
-      headline: `A comparison of ${pluralize(candidates.length, "candidate")}, without requirements.`,
-    };
+    return { verdict: "valid", headline: summarizeFront(result) };
   const describe = ({ name, verdict, outcomes }: CandidateResult): string => {
     const subject = candidates.length === 1 && name === "as written" ? "The design" : `"${name}"`;
     const labels = (...statuses: string[]): string =>
@@ -123,6 +120,15 @@ function conclude(
     verdict: "valid",
     headline: `${subject} ${passing.length === 1 ? "meets" : "meet"} every requirement.${undecided}`,
   };
+}
+
+function summarizeFront({ candidates, seeds }: StudyResult): string {
+  if (candidates.length < 2 || seeds < MIN_COMPARED_SEEDS)
+    return `A study of ${pluralize(candidates.length, "candidate")}, without requirements.`;
+  const front = candidates.filter(({ dominatedBy }) => dominatedBy.length === 0);
+  return front.length === 1
+    ? `Only ${quote(front[0]!)} is on the Pareto front.`
+    : `No single winner: ${front.length} of ${candidates.length} candidates are on the Pareto front.`;
 }
 
 function describeFront({ candidates, seeds }: StudyResult): string[] {

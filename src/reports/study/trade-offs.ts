@@ -62,13 +62,20 @@ export function tradeOffsOf(result: StudyResult): TradeOffs {
     const { label, metric, isHigherBetter, limit } = column;
     const format = (value: number): string =>
       isBinary(column) ? `${100 * value}%` : formatMetric(metric!, value);
+    const scoreOf = ({ long }: RankedOutcome): number => (isHigherBetter ? 1 : -1) * (long?.value ?? NaN);
+    const challengers = candidates.flatMap(({ outcomes }) =>
+      outcomes[at]!.versusBest?.isContradicted ? outcomes[at]! : [],
+    );
+    // The best of the normal runs need not be the best in long ones.
+    const isComparable = (outcome: RankedOutcome): boolean =>
+      result.seeds >= MIN_COMPARED_SEEDS && challengers.every((other) => scoreOf(other) <= scoreOf(outcome));
     return {
       scenario: plan.scenarios.length === 1 ? "" : plan.scenarios[column.scenario]!.name,
       label,
       axis: { isHigherBetter, limit: isBinary(column) ? undefined : limit, format },
       cells: candidates.map(({ outcomes }) => ({
         text: formatOutcome(column, outcomes[at]!)[0],
-        rating: ratingOf(outcomes[at]!, result.seeds),
+        rating: ratingOf(outcomes[at]!, isComparable(outcomes[at]!)),
         estimate: outcomes[at]!.estimate,
       })),
     };
@@ -103,12 +110,12 @@ function groupOf({ columns, seeds }: StudyResult, { verdict, dominatedBy }: Cand
 
 function ratingOf(
   { status = "met", versusBest, estimate, isLowerBound }: RankedOutcome,
-  seeds: number,
+  isComparable: boolean,
 ): Rating {
   if (status !== "met") return status === "missed" ? "missed" : "undecided";
   if (versusBest?.order === "worse") return "worse";
   const isKnown = Number.isFinite(estimate?.value) && !isLowerBound && versusBest?.order !== "unknown";
-  return isKnown && seeds >= MIN_COMPARED_SEEDS ? "best" : "unranked";
+  return isKnown && isComparable ? "best" : "unranked";
 }
 
 /**
