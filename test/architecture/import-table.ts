@@ -48,7 +48,7 @@ const table: Record<string, Layer> = {
   },
   importers: {
     layers: ["base", "history", "scenario"],
-    packages: ["@stdlib/stats-base-dists-", "csv-parse", "fflate", "yaml"],
+    packages: ["@stdlib/stats-base-dists-", "csv-parse", "pako", "yaml"],
   },
   reports: {
     layers: ["base", "scenario", "experiments", "session", "importers"],

@@ -8,6 +8,7 @@ import {
   type InputError,
   type Result,
 } from "../../base/index.ts";
+import { decodeText } from "./decode-text.ts";
 import {
   applyManifests,
   isManifest,
@@ -17,7 +18,7 @@ import {
 } from "./manifests.ts";
 import { inferModel, type Model } from "./model.ts";
 import { buildCallGraph, type CallGraph } from "./requests.ts";
-import { decodeText, SpanReader, SpanTable } from "./span-table.ts";
+import { SpanReader, SpanTable } from "./span-table.ts";
 
 export interface TraceFile {
   readonly name: string;
@@ -99,13 +100,18 @@ async function readFiles(
   for (const { name, chunks } of files) {
     const reader = new SpanReader(table);
     let manifest: string | false | undefined;
-    const isIntact = await decodeText(counted(chunks), (text) => {
+    const integrity = await decodeText(counted(chunks), (text) => {
       if (text !== "") manifest ??= isManifest(text) && "";
       if (manifest === false) reader.push(text);
       else if (manifest !== undefined && manifest.length <= MAX_MANIFEST_LENGTH) manifest += text;
     });
-    if (!isIntact)
+    const isIntact = integrity === "intact";
+    if (integrity === "truncated")
       notes.push(`The gzip data of ${name} is truncated or damaged. The part before the damage was read.`);
+    if (integrity === "corrupt")
+      notes.push(
+        `The gzip data of ${name} is invalid or fails its checksum. The spans that were read from it can have wrong names and times, so export it again.`,
+      );
     if (typeof manifest === "string") {
       const read = readManifests(name, manifest);
       if (!read.ok) return read;

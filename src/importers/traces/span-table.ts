@@ -1,5 +1,4 @@
 /** Reads trace files into a table that keeps about 50 bytes per span. */
-import { Gunzip } from "fflate";
 import { addToGroup, createDigest, isRecord, mixString, pluralize } from "../../base/index.ts";
 import {
   addressOf,
@@ -232,45 +231,4 @@ export class SpanReader implements RecordSink {
     if (typeof span.process === "string") addToGroup(this.#pending, span.process, row);
     else this.#table.setProcess(row, span.process);
   }
-}
-
-/** The size of the pieces in which gzip data is inflated. It bounds the size of the result. */
-const GZIP_PIECE_BYTES = 1 << 14;
-
-/**
- * Decodes UTF-8 text that may be gzipped. Calls `onText` with each piece.
- *
- * @returns Whether the compressed data, if any, is intact. The text before any damage is delivered.
- */
-export async function decodeText(
-  chunks: AsyncIterable<Uint8Array>,
-  onText: (text: string) => void,
-): Promise<boolean> {
-  const decoder = new TextDecoder();
-  // Streaming is much slower, and is needed only if a piece can end within a character.
-  const deliver = (bytes: Uint8Array): void => {
-    if (bytes.length > 0) onText(decoder.decode(bytes, { stream: bytes.at(-1)! >= 0x80 }));
-  };
-  const inflated: Uint8Array[] = [];
-  const gunzip = new Gunzip((bytes) => void inflated.push(bytes));
-  const inflate = (bytes: Uint8Array, isLast: boolean): boolean => {
-    try {
-      gunzip.push(bytes, isLast);
-      return true;
-    } catch {
-      return false;
-    } finally {
-      for (const piece of inflated.splice(0)) deliver(piece);
-    }
-  };
-  let isGzip: boolean | undefined;
-  for await (const chunk of chunks) {
-    // No text starts with the first byte of gzip's header.
-    if (chunk.length > 0) isGzip ??= chunk[0] === 0x1f;
-    if (isGzip !== true) deliver(chunk);
-    else
-      for (let at = 0; at < chunk.length; at += GZIP_PIECE_BYTES)
-        if (!inflate(chunk.subarray(at, at + GZIP_PIECE_BYTES), false)) return false;
-  }
-  return isGzip !== true || inflate(new Uint8Array(0), true);
 }

@@ -181,6 +181,30 @@ describe("bad input", () => {
     );
   });
 
+  it("warns about a changed digit that only the gzip checksum reveals", async () => {
+    const packed = gzipSync(toOtlp(traces(10, 1, (at) => request(at))), { level: 0 });
+    packed[packed.indexOf("1700000") + 15]! ^= 1;
+    const { notes } = await imported([Buffer.concat([packed, gzipSync("\n")])]);
+    expect(notes).toContain("fails its checksum");
+  });
+
+  it.each([1, 7, 1 << 16])("reads all members of a gzip file in chunks of %i bytes", async (chunkBytes) => {
+    const text = toOtlp(traces(200, 1, (at) => request(at)));
+    const members = [gzipSync(text.slice(0, 1 << 16)), gzipSync(""), gzipSync(text.slice(1 << 16))];
+    const { notes, system } = await imported([Buffer.concat(members)], { chunkBytes });
+    expect(system.summary).toBe("Read 600 spans of 2 services.");
+    expect(notes).not.toContain("gzip");
+  });
+
+  it("reads all spans of a gzip file that lacks only its checksum, and warns", async () => {
+    const packed = gzipSync(toOtlp(traces(10, 1, (at) => request(at))));
+    const { notes, system } = await imported([packed.subarray(0, -8)]);
+    expect([system.summary, notes]).toEqual([
+      "Read 30 spans of 2 services.",
+      expect.stringContaining("truncated"),
+    ]);
+  });
+
   it("skips a damaged line, and reads the following ones", async () => {
     const lines = toOtlp(traces(10, 1, (at) => request(at))).split("\n");
     const { notes, system } = await imported([lines.with(5, lines[5]!.slice(0, 150)).join("\n")]);
