@@ -5,8 +5,12 @@
  * whichever is later (Kiefer and Wolfowitz 1955). That wait does not depend on the request's own work. So the true c
  * makes no request act before it begins, and it leaves the least variance when the waits are subtracted. The same
  * holds for a LIFO queue, in which each end gives a slot to the latest arrival that waits.
+ *
+ * The best fit can still be wrong. A limit is exact only if the work that remains is independent of the load, and if no
+ * other limit fits as well, even with a slot that is released before or after the recorded end.
  */
 import {
+  addToGroup,
   addValue,
   countLeading,
   createMoments,
@@ -15,6 +19,7 @@ import {
   sum,
   type Moments,
 } from "../../base/index.ts";
+import { dependsOnLoad, MAX_OBSERVATIONS, SLACK, type Observation } from "./independence.ts";
 
 /** The requests at one replica or pool, as columns in order of arrival. */
 export interface Visits {
@@ -39,6 +44,10 @@ export interface Limit {
   readonly residual: number;
   /** The wait of each visit, in the shape of the input. Undefined unless `isReached`. */
   readonly waitsUs: readonly Float64Array[] | undefined;
+  /** Set if the waits fit best when a slot is released this long after the end of a visit. It is negative if before. */
+  readonly releaseOffsetUs?: number;
+  /** Set if another limit fits as well with an offset of the release. */
+  readonly rival?: number;
   /** Set if the replicas have different limits. `atLeast` is then the lowest, and the highest is at least this. */
   readonly highest?: number;
   /** The classes that visits in flight delay much less than they do another class. */
@@ -50,8 +59,6 @@ interface Regression {
   /** The least-squares slope of the elapsed time on the wait, and its standard error. */
   readonly slope: number;
   readonly slopeError: number;
-  /** The fraction of the elapsed time that the slope attributes to the waits. A short part of a visit counts for less. */
-  readonly share: number;
 }
 
 interface Fit extends Omit<Regression, "count"> {
@@ -70,30 +77,29 @@ const MAX_VIOLATIONS = 0.02;
 const MAX_SLOPE_DEVIATION = 0.4;
 /** The number of standard errors from which a difference counts. */
 export const Z = 4;
-/** The `driftOf` the work above which it still contains waits. */
-const MAX_DRIFT = 0.15;
-/** Work that is shorter than this varies with the load of its host, which is no sign of a queue. */
-const JITTER_US = 2_000;
-/** The fraction of the elapsed time that must depend on the visits in flight to count as contention. */
-const MIN_CONTENTION = 0.1;
-/** The least fraction of a visit that contention is compared with. */
-const MIN_PART = 0.2;
-/** A class with this fraction of the visits can contradict a limit by itself. */
+/** A class with this fraction of the visits can show a delay by itself. */
 const MIN_CLASS = 0.1;
 
 const isEarlier = (a: number, b: number): boolean => a < b;
 
-function fifoWaitsOf(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array {
+/** Returns the time from each arrival until its slot in a FIFO queue is released. It is negative if the slot is idle. */
+function untilReleaseOf(slots: number, { arrivalsUs, endsUs }: Visits): Float64Array {
   const latestEnds: number[] = [];
-  const waitsUs = new Float64Array(arrivalsUs.length);
-  for (let at = 0; at < waitsUs.length; at++) {
+  const untilUs = new Float64Array(arrivalsUs.length).fill(-Infinity);
+  for (let at = 0; at < untilUs.length; at++) {
     if (at >= slots) {
-      waitsUs[at] = Math.max(0, latestEnds[0]! - arrivalsUs[at]!);
+      untilUs[at] = latestEnds[0]! - arrivalsUs[at]!;
       if (endsUs[at]! <= latestEnds[0]!) continue;
       popFromHeap(latestEnds, isEarlier);
     }
     pushOnHeap(latestEnds, endsUs[at]!, isEarlier);
   }
+  return untilUs;
+}
+
+function fifoWaitsOf(slots: number, visits: Visits, releaseOffsetUs = 0): Float64Array {
+  const waitsUs = untilReleaseOf(slots, visits);
+  for (let at = 0; at < waitsUs.length; at++) waitsUs[at] = Math.max(0, waitsUs[at]! + releaseOffsetUs);
   return waitsUs;
 }
 
@@ -150,7 +156,7 @@ function fitOf(
   waitsOf: (visits: Visits) => ArrayLike<number>,
   toleranceUs: number,
 ): Fit {
-  const classes = new Map<unknown, { wait: Moments; elapsed: Moments; work: Moments; us: number }>();
+  const classes = new Map<unknown, { wait: Moments; elapsed: Moments; work: Moments }>();
   let [waited, violations] = [0, 0];
   for (const visits of replicas) {
     const waitsUs = waitsOf(visits);
@@ -162,66 +168,62 @@ function fitOf(
       if (moments === undefined)
         classes.set(
           key,
-          (moments = { wait: createMoments(), elapsed: createMoments(), work: createMoments(), us: 0 }),
+          (moments = { wait: createMoments(), elapsed: createMoments(), work: createMoments() }),
         );
       const waitUs = waitsUs[at]!;
       addValue(moments.wait, waitUs);
       addValue(moments.elapsed, elapsedUs);
       addValue(moments.work, elapsedUs - waitUs);
-      moments.us += Math.max(elapsedUs, MIN_PART * (visits.endsUs[at]! - visits.arrivalsUs[at]!));
       if (waitUs > toleranceUs) waited++;
       if (waitUs > elapsedUs + toleranceUs) violations++;
     }
   }
-  let [products, squares, residual, totalWaitUs, totalUs] = [0, 0, 0, 0, 0];
+  let [products, squares, residual] = [0, 0, 0];
   const byClass = new Map<unknown, Regression>();
-  for (const [key, { wait, elapsed, work, us }] of classes) {
+  for (const [key, { wait, elapsed, work }] of classes) {
     const variance = work.squares / work.count + toleranceUs * toleranceUs;
     const product = (elapsed.squares + wait.squares - work.squares) / 2;
     byClass.set(key, {
       count: wait.count,
       slope: product / wait.squares,
       slopeError: Math.sqrt(variance / wait.squares),
-      share: ((product / wait.squares) * wait.mean * wait.count) / us,
     });
     products += product / variance;
     squares += wait.squares / variance;
-    totalWaitUs += wait.mean * wait.count;
-    totalUs += us;
     residual += residualOfWork(work, toleranceUs);
   }
   const slope = products / squares;
-  const share = (slope * totalWaitUs) / totalUs;
-  return { byClass, waited, violations, slope, slopeError: 1 / Math.sqrt(squares), share, residual };
+  return { byClass, waited, violations, slope, slopeError: 1 / Math.sqrt(squares), residual };
 }
 
-/**
- * Returns the variation that the work of consecutive visits has in common, as a fraction of the mean work: the root of
- * its autocovariance, less the sampling error. Work is independent, but waits that are left in it are not.
- *
- * @param worksUs - In order of arrival. NaN if it is not known.
- * @param classOf - Returns the class of a visit, if there are several.
- */
-export function driftOf(
-  worksUs: ArrayLike<number>,
+/** Returns whether the elapsed times without some waits depend on the visits in flight, or on those waits. */
+function hasHiddenWaits(
+  replicas: readonly Visits[],
+  waitsUs: readonly Float64Array[] | undefined,
   toleranceUs: number,
-  classOf: (at: number) => unknown = () => 0,
-): number {
-  const moments = new Map<unknown, Moments>();
-  for (let at = 0; at < worksUs.length; at++) {
-    if (!moments.has(classOf(at))) moments.set(classOf(at), createMoments());
-    if (!Number.isNaN(worksUs[at])) addValue(moments.get(classOf(at))!, worksUs[at]!);
+): boolean {
+  const stride = Math.ceil(countOf(replicas) / (4 * MAX_OBSERVATIONS));
+  const byClass = new Map<unknown, (Observation & { waitUs: number })[]>();
+  const held = createMoments();
+  for (const [replica, { arrivalsUs, endsUs, elapsedUs, classes }] of replicas.entries()) {
+    const inFlight = overlapsOf(arrivalsUs, endsUs, toleranceUs);
+    for (let at = 0; at < classes.length; at += stride) {
+      if (Number.isNaN(elapsedUs[at])) continue;
+      const waitUs = waitsUs?.[replica]![at] ?? 0;
+      addToGroup(byClass, classes[at], { us: elapsedUs[at]! - waitUs, load: inFlight[at]!, waitUs });
+      addValue(held, endsUs[at]! - arrivalsUs[at]! - waitUs);
+    }
   }
-  const products = createMoments();
-  let previous = 0;
-  for (let at = 0; at < worksUs.length; at++) {
-    if (Number.isNaN(worksUs[at])) continue;
-    const { mean } = moments.get(classOf(at))!;
-    const deviation = (worksUs[at]! - mean) / (Math.abs(mean) + toleranceUs + JITTER_US);
-    addValue(products, deviation * previous);
-    previous = deviation;
-  }
-  return Math.sqrt(Math.max(0, products.mean - (3 * Math.sqrt(products.squares)) / products.count));
+  const slackUs = SLACK * held.mean + toleranceUs;
+  return [...byClass.values()].some(
+    (own) =>
+      dependsOnLoad(own, slackUs) ||
+      (waitsUs !== undefined &&
+        dependsOnLoad(
+          own.map(({ us, waitUs }) => ({ us, load: waitUs })),
+          slackUs,
+        )),
+  );
 }
 
 /** Returns the least whole number from `low` to `high` that passes a test, which `high` and all above the result pass. */
@@ -247,8 +249,12 @@ function cheapest(low: number, high: number, costOf: (value: number) => number):
 
 const countOf = (replicas: readonly Visits[]): number => sum(replicas.map(({ classes }) => classes.length));
 
-/** Infers the limit that a service or a pool has on each of its replicas. */
-export function findLimit(replicas: readonly Visits[], toleranceUs: number): Limit {
+/**
+ * Infers the limit that a service or a pool has on each of its replicas.
+ *
+ * @param isComplete - False if visits are missing. The time for which they held a slot would look like an offset.
+ */
+export function findLimit(replicas: readonly Visits[], toleranceUs: number, isComplete: boolean): Limit {
   const overlaps = new Map(replicas.map((one) => [one, overlapsOf(one.arrivalsUs, one.endsUs, toleranceUs)]));
   let peak = 1;
   for (const counts of overlaps.values()) for (const count of counts) peak = Math.max(peak, count + 1);
@@ -258,7 +264,7 @@ export function findLimit(replicas: readonly Visits[], toleranceUs: number): Lim
   const minCount = MIN_CLASS * countOf(replicas);
   const slopes = [crowding, ...[...crowding.byClass.values()].filter(({ count }) => count >= minCount)];
   const delayed = slopes.filter(({ slope, slopeError }) => slope > (Z / 2) * slopeError);
-  if (delayed.length === 0 && !fifo.isReached) return fifo;
+  if (delayed.length === 0 && !fifo.isReached && !fifo.hasContention) return fifo;
   // A queue delays all of its classes equally.
   const steepest = Math.max(0, ...delayed.map(({ slope, slopeError }) => slope - Z * slopeError));
   const unaffected = new Set(
@@ -266,22 +272,146 @@ export function findLimit(replicas: readonly Visits[], toleranceUs: number): Lim
       .filter(([, { slope, slopeError }]) => slope + (Z / 2) * slopeError < steepest / 2)
       .map(([key]) => key),
   );
-  const uneven = findUnevenLimit(replicas, toleranceUs);
-  if (uneven !== undefined || fifo.isExact) return { ...(uneven ?? fifo), unaffected };
-  const lifo = fitLimit(replicas, peak, true, toleranceUs);
-  if (lifo.isReached && !lifo.hasContention && lifo.residual < fifo.residual - Z * Z)
+  const uneven = findUnevenLimit(replicas, toleranceUs, isComplete);
+  if (uneven !== undefined) return { ...uneven, unaffected };
+  const lifo = fifo.isExact ? undefined : fitLimit(replicas, peak, true, toleranceUs);
+  if (lifo?.isReached === true && !lifo.hasContention && lifo.residual < fifo.residual - Z * Z)
     return { ...lifo, unaffected };
-  if (fifo.isReached) return { ...fifo, unaffected };
-  const hasContention = delayed.some(
-    ({ slope, slopeError, share }) => slope > 2 * Z * slopeError && share > MIN_CONTENTION,
+  const limit =
+    isComplete && (fifo.isReached || fifo.hasContention)
+      ? withReleaseOffset(replicas, fifo, peak, toleranceUs)
+      : fifo;
+  return {
+    ...limit,
+    atLeast: limit.isReached ? limit.atLeast : Math.min(fifo.atLeast, lifo!.atLeast),
+    unaffected,
+  };
+}
+
+/** A limit that needs an offset is a rival unless its `residual` is higher by this much, or two standard errors. */
+const RIVAL_MARGIN = 4;
+/** The most visits to which offsets are fitted. */
+const MAX_OFFSET_VISITS = 10_000;
+
+/** Fits the limit and the offset of the release together, and compares the result with a FIFO queue without an offset. */
+function withReleaseOffset(
+  replicas: readonly Visits[],
+  plain: Limit,
+  peak: number,
+  toleranceUs: number,
+): Limit {
+  const share = Math.min(1, MAX_OFFSET_VISITS / countOf(replicas));
+  const { heldUs, fitAt } = offsetFitter(
+    replicas.map((visits) => partOf(visits, 0, share)),
+    plain.waitsUs,
+    toleranceUs,
   );
-  return { ...fifo, atLeast: Math.min(fifo.atLeast, lifo.atLeast), hasContention, unaffected };
+  const fits = new Map<number, OffsetFit>();
+  const fit = (slots: number): OffsetFit => {
+    if (!fits.has(slots)) fits.set(slots, fitAt(slots));
+    return fits.get(slots)!;
+  };
+  const best = cheapest(1, peak, (slots) => fit(slots).residual);
+  const { offsetUs, residual } = fit(best);
+  const gain = fit(plain.isReached ? plain.atLeast : peak + 1).plainResidual - residual;
+  if (gain > Z * Z && Math.abs(offsetUs) > SLACK * heldUs + toleranceUs) {
+    const waitsOf = (visits: Visits): Float64Array => fifoWaitsOf(best, visits, offsetUs);
+    const whole = fitOf(replicas, waitsOf, toleranceUs);
+    const waitsUs = replicas.map(waitsOf);
+    if (
+      explainsDelays(whole) &&
+      whole.residual < plain.residual &&
+      !hasHiddenWaits(replicas, waitsUs, toleranceUs)
+    )
+      return {
+        ...plain,
+        atLeast: best,
+        isReached: true,
+        isExact: false,
+        hasContention: false,
+        residual: whole.residual,
+        waitsUs,
+        releaseOffsetUs: offsetUs,
+      };
+  }
+  if (!plain.isReached) return plain;
+  const rival = [best, plain.atLeast - 1, plain.atLeast + 1].find(
+    (slots) =>
+      slots >= 1 &&
+      slots !== plain.atLeast &&
+      fit(slots).residual < fit(plain.atLeast).residual + RIVAL_MARGIN,
+  );
+  // A higher limit does not contradict a lower bound.
+  return rival === undefined || (!plain.isExact && rival > plain.atLeast)
+    ? plain
+    : { ...plain, isExact: false, rival };
+}
+
+interface OffsetFit {
+  readonly offsetUs: number;
+  readonly residual: number;
+  /** The residual without an offset. */
+  readonly plainResidual: number;
+}
+
+/**
+ * Returns the mean time of the visits without their known waits, and a function that finds the best offset for a limit.
+ * An offset moves all releases alike, so the queue is replayed only once for each limit.
+ */
+function offsetFitter(
+  replicas: readonly Visits[],
+  waitsUs: readonly Float64Array[] | undefined,
+  toleranceUs: number,
+): { heldUs: number; fitAt: (slots: number) => OffsetFit } {
+  const byClass = new Map<unknown, { replica: number; at: number; us: number }[]>();
+  const held = createMoments();
+  for (const [replica, { arrivalsUs, endsUs, elapsedUs, classes }] of replicas.entries())
+    for (const [at, us] of elapsedUs.entries()) {
+      if (Number.isNaN(us)) continue;
+      addToGroup(byClass, classes[at], { replica, at, us });
+      addValue(held, endsUs[at]! - arrivalsUs[at]! - (waitsUs?.[replica]![at] ?? 0));
+    }
+  const classes = [...byClass.values()];
+  const elapsed = classes.map((own) => new Float64Array(own.map(({ us }) => us)));
+  const fitAt = (slots: number): OffsetFit => {
+    const all = replicas.map((visits) => untilReleaseOf(slots, visits));
+    const until = classes.map((own) => new Float64Array(own.map(({ replica, at }) => all[replica]![at]!)));
+    const residualAt = (offsetUs: number): number =>
+      sum(elapsed.map((own, key) => residualOfWork(workOf(own, until[key]!, offsetUs), toleranceUs)));
+    const plainResidual = residualAt(0);
+    let best = { offsetUs: 0, residual: plainResidual };
+    const attempt = (offsetUs: number): void => {
+      const residual = residualAt(offsetUs);
+      if (residual < best.residual) best = { offsetUs, residual };
+    };
+    for (const multiple of [-0.8, -0.6, -0.4, -0.2, 0.25, 0.5, 1, 2]) attempt(multiple * held.mean);
+    for (let stepUs = held.mean / 4; stepUs > held.mean / 500; stepUs /= 2)
+      for (const offsetUs of [best.offsetUs - stepUs, best.offsetUs + stepUs]) attempt(offsetUs);
+    return { ...best, plainResidual };
+  };
+  return { heldUs: held.mean, fitAt };
+}
+
+/** Returns the moments of the elapsed times without their waits. */
+function workOf(elapsedUs: Float64Array, untilReleaseUs: Float64Array, offsetUs: number): Moments {
+  let [total, squares] = [0, 0];
+  for (let at = 0; at < elapsedUs.length; at++) {
+    const us = elapsedUs[at]! - Math.max(0, untilReleaseUs[at]! + offsetUs);
+    total += us;
+    squares += us * us;
+  }
+  const count = elapsedUs.length;
+  return { count, mean: total / count, squares: Math.max(0, squares - (total * total) / count) };
 }
 
 /** Returns the lowest limit of a replica if another replica exceeds it. */
-function findUnevenLimit(replicas: readonly Visits[], toleranceUs: number): Limit | undefined {
+function findUnevenLimit(
+  replicas: readonly Visits[],
+  toleranceUs: number,
+  isComplete: boolean,
+): Limit | undefined {
   if (replicas.length < 2) return undefined;
-  const own = new Map(replicas.map((one) => [one, findLimit([one], toleranceUs)]));
+  const own = new Map(replicas.map((one) => [one, findLimit([one], toleranceUs, isComplete)]));
   const limits = [...own.values()].sort((a, b) => a.atLeast - b.atLeast);
   const lowest = limits.find(({ isExact }) => isExact);
   const highest = limits.findLast(({ hasContention }) => !hasContention)?.atLeast ?? 0;
@@ -291,6 +421,21 @@ function findUnevenLimit(replicas: readonly Visits[], toleranceUs: number): Limi
   const { residual } = fitOf(replicas, waitsOf, toleranceUs);
   return { ...lowest, isExact: false, highest, residual, waitsUs: replicas.map(waitsOf) };
 }
+
+/** Returns the visits between two fractions of their number. */
+function partOf({ arrivalsUs, endsUs, elapsedUs, classes }: Visits, ...fractions: [number, number]): Visits {
+  const [from, to] = fractions.map((fraction) => Math.round(fraction * classes.length));
+  return {
+    arrivalsUs: arrivalsUs.subarray(from, to),
+    endsUs: endsUs.subarray(from, to),
+    elapsedUs: elapsedUs.subarray(from, to),
+    classes: classes.slice(from, to),
+  };
+}
+
+/** Returns whether enough visits waited, and were slower than the others by about their waits. */
+const explainsDelays = ({ waited, slope, slopeError }: Fit): boolean =>
+  waited >= MIN_WAITED && Math.abs(slope - 1) <= MAX_SLOPE_DEVIATION && slope > Z * slopeError;
 
 /** The number of periods in which a limit is tested separately. */
 const PERIODS = 4;
@@ -303,15 +448,7 @@ function fitSteadyLimit(replicas: readonly Visits[], peak: number, toleranceUs: 
   const whole = fitLimit(replicas, peak, false, toleranceUs);
   if (!whole.isReached) return whole;
   const periods = Array.from({ length: PERIODS }, (_, period) => {
-    const parts = replicas.map(({ arrivalsUs, endsUs, elapsedUs, classes }) => {
-      const [from, to] = [period, period + 1].map((edge) => Math.round((edge * classes.length) / PERIODS));
-      return {
-        arrivalsUs: arrivalsUs.subarray(from, to),
-        endsUs: endsUs.subarray(from, to),
-        elapsedUs: elapsedUs.subarray(from, to),
-        classes: classes.slice(from, to),
-      };
-    });
+    const parts = replicas.map((visits) => partOf(visits, period / PERIODS, (period + 1) / PERIODS));
     return fitLimit(parts, peak, false, toleranceUs);
   });
   const least = Math.max(0, ...periods.map(({ atLeast, isExact }) => (isExact ? atLeast : 0)));
@@ -347,24 +484,15 @@ function fitLimit(
   const best = cheapest(lowest, peak, (slots) => fit(slots).residual);
   const fitsAsWell = (slots: number): boolean => fit(slots).residual - fit(best).residual < Z * Z;
   const atLeast = leastPassing(lowest, best, fitsAsWell);
-  const { waited, slope, slopeError, residual } = fit(best);
-  const isReached =
-    waited >= MIN_WAITED &&
-    Math.abs(slope - 1) <= MAX_SLOPE_DEVIATION &&
-    slope > Z * slopeError &&
-    !fitsAsWell(peak + 1);
+  const { residual } = fit(best);
+  const isReached = explainsDelays(fit(best)) && !fitsAsWell(peak + 1);
   // The waits belong to the limit that is reported. With those of a higher one, the capacity would be too low.
   const waitsUs = isReached ? replicas.map((visits) => waitsOf(atLeast, visits)) : undefined;
-  const drifting = replicas.filter(({ elapsedUs, classes }, replica) => {
-    const worksUs = waitsUs?.[replica]!.map((waitUs, at) => elapsedUs[at]! - waitUs);
-    return worksUs !== undefined && driftOf(worksUs, toleranceUs, (at) => classes[at]) > MAX_DRIFT;
-  });
-  // One queue for all does not fit if the waits of a class are much longer or shorter than it predicts.
-  const minCount = MIN_CLASS * countOf(replicas);
-  const hasMisfit = [...fit(best).byClass.values()].some(
-    (own) => own.count >= minCount && Math.abs(own.slope - 1) > MAX_SLOPE_DEVIATION + Z * own.slopeError,
+  const hasContention = hasHiddenWaits(
+    replicas,
+    isReached && atLeast < best ? replicas.map((visits) => waitsOf(best, visits)) : waitsUs,
+    toleranceUs,
   );
-  const hasContention = (isReached && hasMisfit) || 2 * countOf(drifting) > countOf(replicas);
   const isExact = isReached && !hasContention && atLeast === best && !fitsAsWell(best + 1);
   return { atLeast, isReached, isExact, isLifo, hasContention, residual, waitsUs };
 }

@@ -93,7 +93,7 @@ export function inferLoad(
     );
   if (isSampled)
     notes.push(
-      `The traces are a sample of ${formatPercent(entries.length / total, 1)} of the requests. The load is scaled up, but a sample hides queueing: limits are lower bounds, and service times include any waits.`,
+      `The traces are a sample of ${formatPercent(entries.length / total, 1)} of the requests. The load is scaled up, but a sample hides queueing: the scenario has no limits, and its service times include any waits.`,
     );
   const [failedWeight, usualWeight] = [true, false].map((one) =>
     mean(entries.filter(({ hasFailed }) => hasFailed === one).map(weightOf)),

@@ -28,7 +28,10 @@ import {
   findServerLimit,
   findSharedPools,
   hasBothSpans,
+  hasLostSpans,
+  hasWaitsBetweenCalls,
   overheadOf,
+  withoutOuterWork,
   type CallWaits,
   type ReachedLimit,
   type ServerLimit,
@@ -47,7 +50,7 @@ import {
 } from "./requests.ts";
 import { measured, sectionOf, valueOf, type Finding, type Findings } from "./setting.ts";
 import type { Shedding } from "./shedding.ts";
-import { inferSteps, type Target } from "./steps.ts";
+import { inferSteps, type Step, type Target } from "./steps.ts";
 
 /** The latency of an endpoint's successful requests in the recording that gives the load. */
 export interface MeasuredLatency {
@@ -88,14 +91,13 @@ export interface Model {
 export const UNLIMITED = 10_000;
 /** The name of the pool that stands for a lock. Other pools are named after services or endpoints. */
 const LOCK = "entry-lock";
+/** The name of the pool that stands for slots that are released before the response. */
+const WORKERS = "workers";
 const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
 const TRANSACTION =
   "the scenario releases a connection between calls, so its capacity is too high if a transaction holds it";
 const BYPASS = "its requests wait for a slot only in the scenario";
 const LATE_ENDS = "spans go on long after the response, and callers wait for that time only in the scenario";
-/** With a larger fraction of a service's spans missing, its limit can be higher than it seems. */
-const MAX_LOST = 0.02;
-const isLost = ({ source, outcome }: Request): boolean => source === "lost" && outcome === "ok";
 /** A run has about this many requests, within these durations. */
 const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
 
@@ -121,6 +123,12 @@ function isClient(service: Service): boolean {
   );
 }
 
+const isReleasedEarly = ({ releaseOffsetUs = 0 }: ServerLimit): boolean => releaseOffsetUs < 0;
+
+/** Returns a phrase on when a slot or a connection is released, relative to a span. */
+const describeRelease = (offsetUs: number): string =>
+  `released about ${formatMeasured(Math.abs(offsetUs))} ${offsetUs < 0 ? "before" : "after"} the span ends`;
+
 /** Returns whether an endpoint waits for a slot only in the scenario, so that its latencies are not comparable. */
 const bypassesSlots = ({ bypassing, isLock }: ServerLimit, endpoint: Endpoint): boolean =>
   isLock !== true && bypassing?.has(endpoint) === true;
@@ -145,7 +153,11 @@ class ModelBuilder {
   readonly #systemNames = new Namespace();
   readonly #names = new Map<Service | Endpoint, string>();
   readonly #settings: Findings = new Map();
-  readonly #waits: CallWaits = { insideUs: new Map(), delayed: new Set() };
+  readonly #waits: CallWaits;
+  /** The endpoints whose work between calls includes waits. */
+  readonly #waiting = new Set<Endpoint>();
+  /** The services whose calls wait between the client span and the server span, although no limit explains it. */
+  readonly #waitedFor = new Set<Service>();
   /** Each pool, by caller and then by the service that it connects to. */
   readonly #pools = new Map<Service, Map<Service, { name: string; limit: ReachedLimit }>>();
   /** The name of the queue in front of each endpoint that is called asynchronously. */
@@ -155,9 +167,13 @@ class ModelBuilder {
   readonly #caveats = new Map<string, string[]>();
 
   constructor(graph: CallGraph, load: Load, shedding: ReadonlyMap<Service, Shedding>) {
-    this.#shedding = shedding;
+    // A sample shows too few requests in flight, and a queue of that size would reject too many.
+    this.#shedding = load.isSampled
+      ? new Map(Array.from(shedding, ([service, one]) => [service, { ...one, maxInFlight: undefined }]))
+      : shedding;
     this.#graph = graph;
     this.#load = load;
+    this.#waits = { insideUs: new Map(), delayed: new Set(), isSampled: load.isSampled };
     this.#clients = new Set(graph.services.filter(isClient));
     const entered = new Set(load.entries.map(({ endpoint }) => endpoint.service));
     this.#services = graph.services
@@ -178,7 +194,11 @@ class ModelBuilder {
 
   build(): Model {
     const limits = this.#findLimits();
-    const contended = this.#services.filter((_, at) => limits[at]!.hasContention).map(labelOf);
+    for (const endpoint of endpointsOf(this.#services))
+      if (hasWaitsBetweenCalls(endpoint, this.#waits, this.#graph.toleranceUs)) this.#waiting.add(endpoint);
+    const contended = this.#services
+      .filter((service, at) => this.#hasWaits(service, limits[at]!))
+      .map(labelOf);
     if (contended.length > 0)
       this.#graph.notes.push(
         `Requests are slower when others are in flight, but no limit explains all of it, in ${formatList(contended)}. The cause can be a shared CPU, a lock, a slow period, replicas without instance IDs, or traces that are a sample (see \`--sampling-rate\`). Their service times include these waits, and their capacity is uncertain.`,
@@ -218,6 +238,15 @@ class ModelBuilder {
     return { settings: this.#settings, services, latencies, isEvenlySpaced, callsPerSecond };
   }
 
+  /** Returns whether a service's requests wait for something that the scenario lacks. */
+  #hasWaits(service: Service, { hasContention }: ServerLimit): boolean {
+    return (
+      hasContention ||
+      this.#waitedFor.has(service) ||
+      endpointsOf([service]).some((endpoint) => this.#waiting.has(endpoint))
+    );
+  }
+
   #pathOf(endpoint: Endpoint): string {
     const service = this.#names.get(endpoint.service)!;
     return endpoint.service.endpoints.size === 1 ? service : `${service}.${this.#names.get(endpoint)!}`;
@@ -239,6 +268,7 @@ class ModelBuilder {
         const pool = this.#clients.has(caller) ? undefined : findPool(attempts, this.#waits, toleranceUs);
         if (pool !== undefined) this.#addPool(caller, [service], pool);
       }
+      if (limit?.hasContention === true) this.#waitedFor.add(service);
       return undefined;
     });
     for (const caller of this.#services) {
@@ -250,6 +280,8 @@ class ModelBuilder {
       for (const { targets, limit } of findSharedPools(attempts, sizes, this.#waits, toleranceUs))
         this.#addPool(caller, targets, limit);
     }
+    for (const pools of this.#pools.values())
+      for (const target of pools.keys()) this.#waitedFor.delete(target);
     // A wait for a pool before the first call looks like a wait for a slot, until the pool is known.
     return this.#services.map((service, at) => {
       const limit = beforeSpans[at] ?? (this.#pools.has(service) ? inSpansOf(service) : inSpans[at]!);
@@ -274,7 +306,12 @@ class ModelBuilder {
       ({ highest }) => highest !== undefined,
     );
     const overlong = limit.overlong?.size ?? 0;
+    const offsetUs = [...(limit.byEndpoint?.values() ?? [limit])].find(
+      (one) => one.releaseOffsetUs !== undefined,
+    )?.releaseOffsetUs;
     const notes = [
+      offsetUs !== undefined &&
+        `The waits in ${label} fit best if a slot is ${describeRelease(offsetUs)}. ${offsetUs < 0 ? "The cause can be a streamed response, or a pool that only a part of the request holds. The scenario has a pool for that part." : "The cause can be cleanup after the response. The scenario adds that time to the work, so its latency is too high."}`,
       uneven !== undefined &&
         `The replicas of ${label} have different limits, from ${uneven.atLeast} to at least ${uneven.highest}. The scenario gives all of them the lowest, because that replica saturates first under an even load. Its latency is then too high.`,
       imbalance !== undefined &&
@@ -289,9 +326,16 @@ class ModelBuilder {
 
   #concurrencyOf(service: Service, limit: ServerLimit): Finding {
     const requests = requestsOf(service);
-    const pools = limit.isLock === true ? "the lock" : limit.byEndpoint && "the pools of endpoints";
+    const pools =
+      limit.isLock === true
+        ? "the lock"
+        : limit.byEndpoint
+          ? "the pools of endpoints"
+          : isReleasedEarly(limit)
+            ? "the workers"
+            : undefined;
     const hasLateEnds = endpointsOf([service]).some((one) => lateEndsOf(one).length > 0);
-    if (limit.isReached && pools === undefined && requests.filter(isLost).length > MAX_LOST * requests.length)
+    if (limit.isReached && pools === undefined && hasLostSpans(requests))
       return {
         value: limit.atLeast,
         basis: "lower bound",
@@ -312,14 +356,16 @@ class ModelBuilder {
     const cause =
       pools !== undefined
         ? `the waits for ${pools}`
-        : limit.hasContention || limit.brokerWaitUs !== undefined
+        : this.#hasWaits(service, limit) || limit.brokerWaitUs !== undefined
           ? "unexplained waits"
           : hasLateEnds && "spans that end late";
     if (cause !== false)
       return {
         value: maxInFlight ?? Math.max(UNLIMITED, 2 * neededOf()),
         basis: "assumed",
-        detail: `${cause} hide any limit`,
+        detail: this.#load.isSampled
+          ? `a sample does not show the limit; lower bound ${limit.atLeast}`
+          : `${cause} hide any limit`,
         alternative: Math.min(maxInFlight ?? Infinity, neededOf()),
       };
     if (maxInFlight !== undefined && limit.atLeast >= maxInFlight)
@@ -334,11 +380,11 @@ class ModelBuilder {
   }
 
   /** Returns the slots per replica that carry the recorded load with some headroom, by Little's law. */
-  #neededSlots(requests: readonly Request[], { isLock, byEndpoint }: ServerLimit): number {
+  #neededSlots(requests: readonly Request[], limit: ServerLimit): number {
     const { ratePerRequest, isSampled, fromUs, toUs } = this.#load;
     const own = requests.filter(({ startUs }) => startUs >= fromUs && startUs <= toUs);
     // A request keeps its slot while it waits for a lock or a pool.
-    const keepsSlot = isLock === true || byEndpoint !== undefined;
+    const keepsSlot = limit.isLock === true || limit.byEndpoint !== undefined || isReleasedEarly(limit);
     const busyUs = sum(
       own.map(({ startUs, endUs, queuedUs }) => endUs - startUs - (keepsSlot ? 0 : queuedUs)),
     );
@@ -347,10 +393,10 @@ class ModelBuilder {
   }
 
   #reachedLimit(
-    { atLeast, isExact, hasContention, highest }: ReachedLimit,
+    { atLeast, isExact, hasContention, highest, releaseOffsetUs, rival }: ReachedLimit,
     evidence = "requests queued for it",
   ): Finding {
-    if (isExact && !this.#load.isSampled) return measured(atLeast, evidence);
+    if (isExact) return measured(atLeast, evidence);
     if (highest !== undefined)
       return {
         value: atLeast,
@@ -359,17 +405,33 @@ class ModelBuilder {
         alternative: highest,
       };
     const alternative = Math.ceil(1.5 * atLeast);
-    if (hasContention === true && !this.#load.isSampled)
+    if (hasContention === true)
       return {
         value: atLeast,
         basis: "assumed",
         detail: "it explains only a part of the waits",
         alternative,
       };
-    const detail = this.#load.isSampled
-      ? "the traces are a sample"
-      : "requests queued, but a higher limit fits too";
-    return { value: atLeast, basis: "lower bound", detail, alternative };
+    if (releaseOffsetUs !== undefined)
+      return {
+        value: atLeast,
+        basis: "assumed",
+        detail: `it fits best if it is ${describeRelease(releaseOffsetUs)}`,
+        alternative,
+      };
+    if (rival !== undefined)
+      return {
+        value: atLeast,
+        basis: "assumed",
+        detail: `${rival} fits too, if it is not released when the span ends`,
+        alternative: rival,
+      };
+    return {
+      value: atLeast,
+      basis: "lower bound",
+      detail: "requests queued, but a higher limit fits too",
+      alternative,
+    };
   }
 
   #serviceOf(service: Service, limit: ServerLimit): Findings {
@@ -411,10 +473,19 @@ class ModelBuilder {
     const held = new Map<ServerLimit | undefined, string>();
     for (const endpoint of service.endpoints.values()) {
       const own = limitOf(endpoint);
-      if (own?.isReached !== true || held.has(own) || (own === limit && own.isLock !== true)) continue;
+      if (
+        own?.isReached !== true ||
+        held.has(own) ||
+        (own === limit && own.isLock !== true && !isReleasedEarly(own))
+      )
+        continue;
       held.set(
         own,
-        own === limit ? LOCK : `${this.#names.get(endpoint)!}-${own.isLock === true ? "lock" : "workers"}`,
+        own === limit
+          ? own.isLock === true
+            ? LOCK
+            : WORKERS
+          : `${this.#names.get(endpoint)!}-${own.isLock === true ? "lock" : "workers"}`,
       );
       const evidence =
         own.isLock === true
@@ -456,6 +527,11 @@ class ModelBuilder {
       toleranceUs: this.#graph.toleranceUs,
       loss: 0.005,
       delayed: this.#waits.delayed,
+      transactions: new Map(
+        [...(this.#pools.get(service) ?? [])]
+          .filter(([, pool]) => pool.limit.isTransaction === true)
+          .map(([target, { name }]) => [target, name]),
+      ),
       targetOf: (call: Request): Target =>
         call.topic === undefined && ownPolicies.has(call.endpoint)
           ? { ...this.#targetOf(call), policy: ownPolicies.get(call.endpoint) }
@@ -465,11 +541,17 @@ class ModelBuilder {
       const queue = limitOf(endpoint);
       const pool = held.get(queue);
       const isLock = queue?.isLock === true;
+      const offsetUs = queue?.releaseOffsetUs ?? 0;
+      const timed = endpoint.requests.filter((one) => limit.overlong?.has(one) !== true);
+      const { requests: holding, removedUs } =
+        offsetUs < 0 ? withoutOuterWork(timed, -offsetUs) : { requests: timed, removedUs: 0 };
       const { steps, samples, caveats } = inferSteps(
-        { ...endpoint, requests: endpoint.requests.filter((one) => limit.overlong?.has(one) !== true) },
+        { ...endpoint, requests: holding },
         { ...context, held: isLock ? { pool: pool! } : undefined },
       );
-      const body = pool === undefined || isLock ? steps : [{ pool, steps }];
+      if (offsetUs > 0) steps.push({ serviceTime: formatMeasured(offsetUs) });
+      const body: Step[] = pool === undefined || isLock ? steps : [{ pool, steps }];
+      if (removedUs > 0) body.push({ serviceTime: formatMeasured(removedUs) });
       const readOnly = readOnlyOf(endpoint);
       const single = body.length === 1 && typeof body[0] !== "string" ? body[0] : undefined;
       const value = readOnly === undefined ? (single ?? body) : { readOnly, ...(single ?? { steps: body }) };
@@ -483,7 +565,7 @@ class ModelBuilder {
           : []),
         ...caveats,
       ];
-      const doubt = this.#doubtAboutWork(queue ?? limit);
+      const doubt = this.#doubtAboutWork(endpoint, queue ?? limit);
       const own = doubt === undefined ? noted : [doubt, ...noted];
       const evidence = pluralize(samples, "request");
       sectionOf(findings, "endpoints").set(
@@ -500,10 +582,9 @@ class ModelBuilder {
 
   /** Returns whether requests often make one call after another through the same pool. */
   #mayHoldConnection({ service, requests }: Endpoint): boolean {
-    const pools = this.#pools.get(service);
-    if (pools === undefined) return false;
+    if (!this.#pools.has(service)) return false;
     const reusing = requests.filter(({ calls }) => {
-      const pooled = calls.filter((call) => isSynchronous(call) && pools.has(call.endpoint.service));
+      const pooled = calls.filter((call) => isSynchronous(call) && this.#poolOfCall(call) !== undefined);
       return pooled.some(
         (call, at) =>
           at > 0 &&
@@ -515,8 +596,13 @@ class ModelBuilder {
   }
 
   /** Returns why the service times behind a limit are not measured, if they are not. */
-  #doubtAboutWork({ hasContention, isReached, isExact, highest }: ServerLimit): string | undefined {
-    if (hasContention) return "the service times include waits";
+  #doubtAboutWork(
+    endpoint: Endpoint,
+    { hasContention, isReached, isExact, highest, releaseOffsetUs, rival }: ServerLimit,
+  ): string | undefined {
+    if (hasContention || this.#waiting.has(endpoint)) return "the service times include waits";
+    if (releaseOffsetUs !== undefined || rival !== undefined)
+      return "the time for which a request holds its slot is uncertain";
     if (this.#load.isSampled) return "a sample can hide waits in the service times";
     return isReached && !isExact && highest === undefined
       ? "the service times are longer if the limit is higher"
@@ -527,7 +613,14 @@ class ModelBuilder {
     return inferPolicy(calls, this.#graph.toleranceUs) ?? unknownPolicyOf(slowestOf(calls));
   }
 
-  #targetOf({ endpoint, topic, caller }: Request): Target {
+  /** Returns the pool from which a call takes a connection of its own. */
+  #poolOfCall({ endpoint, caller }: Request): string | undefined {
+    const pool = this.#pools.get(caller!.endpoint.service)?.get(endpoint.service);
+    return pool?.limit.isTransaction === true ? undefined : pool?.name;
+  }
+
+  #targetOf(call: Request): Target {
+    const { endpoint, topic } = call;
     if (topic !== undefined) {
       if (!this.#queues.has(endpoint))
         this.#queues.set(
@@ -536,7 +629,7 @@ class ModelBuilder {
         );
       return { call: this.#queues.get(endpoint)! };
     }
-    const pool = this.#pools.get(caller!.endpoint.service)?.get(endpoint.service)?.name;
+    const pool = this.#poolOfCall(call);
     return { call: this.#pathOf(endpoint), ...(pool !== undefined && { pool }) };
   }
 
@@ -615,7 +708,16 @@ class ModelBuilder {
       detail: "where a call has only one span, its time counts as work",
     });
     if (links.length > 0)
-      network.set("links", measured(links, "half of the time between client and server spans"));
+      network.set(
+        "links",
+        this.#waitedFor.size === 0
+          ? measured(links, "half of the time between client and server spans")
+          : {
+              value: links,
+              basis: "assumed",
+              detail: "the time between client and server spans includes waits",
+            },
+      );
   }
 
   #latencyOf(endpoint: Endpoint): MeasuredLatency[] {

@@ -1,5 +1,6 @@
 /** Finds where requests waited: for a service's slots, or for a connection of their caller's pool. */
 import {
+  addToGroup,
   addValue,
   createMoments,
   type Moments,
@@ -9,8 +10,9 @@ import {
   pushOnHeap,
   sum,
 } from "../../base/index.ts";
-import { findLimit, peakOverlap, residualOfWork, Z, type Limit } from "./concurrency-limit.ts";
-import { callTimeOf, sortedOf } from "./policies.ts";
+import { findLimit, overlapsOf, peakOverlap, residualOfWork, Z, type Limit } from "./concurrency-limit.ts";
+import { dependsOnLoad, MAX_OBSERVATIONS, SLACK, type Observation } from "./independence.ts";
+import { callTimeOf, lastAttemptOf, sortedOf } from "./policies.ts";
 import { requestsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 import { quickFailuresOf } from "./shedding.ts";
 
@@ -20,10 +22,14 @@ export interface CallWaits {
   readonly insideUs: Map<Request, number>;
   /** The calls that waited for an unknown time before their client span. */
   readonly delayed: Set<Request>;
+  /** Whether the traces are a sample, in which most of the requests that caused a wait can be missing. */
+  readonly isSampled: boolean;
 }
 
-export type ReachedLimit = Pick<Limit, "atLeast" | "isExact" | "highest"> & {
+export type ReachedLimit = Pick<Limit, "atLeast" | "isExact" | "highest" | "releaseOffsetUs" | "rival"> & {
   readonly hasContention?: boolean;
+  /** Whether a request holds a connection from its first call to its last. */
+  readonly isTransaction?: boolean;
 };
 
 /** Reads the columns of `Visits` from a request. */
@@ -32,13 +38,27 @@ interface View {
   readonly arrivalOf: (request: Request) => number;
   readonly endOf: (request: Request) => number;
   readonly elapsedOf: (request: Request) => number;
+  /** Whether other requests used the same limit, but their spans are missing. */
+  readonly hasLost: boolean;
 }
+
+/** Returns the result for waits whose limit the scenario must not use. */
+const unexplained = ({ residual }: Limit, atLeast: number): Limit => ({
+  atLeast,
+  isReached: false,
+  isExact: false,
+  isLifo: false,
+  hasContention: true,
+  residual,
+  waitsUs: undefined,
+});
 
 /** Applies `findLimit` to requests, and reports each one's wait if the limit was reached. */
 function limitOf(
   requests: readonly Request[],
-  { replicaOf, arrivalOf, endOf, elapsedOf }: View,
+  { replicaOf, arrivalOf, endOf, elapsedOf, hasLost }: View,
   onWait: (request: Request, waitUs: number) => void,
+  { isSampled }: CallWaits,
   toleranceUs: number,
 ): Limit {
   const replicas = [...Map.groupBy(requests, replicaOf).values()];
@@ -56,7 +76,10 @@ function limitOf(
     });
     return { arrivalsUs, endsUs, elapsedUs, classes };
   });
-  const limit = findLimit(visits, toleranceUs);
+  const limit = findLimit(visits, toleranceUs, !isSampled && !hasLost);
+  // A sample fits a smaller limit than the true one, which could not carry the whole load.
+  if (isSampled && (limit.isReached || limit.hasContention))
+    return unexplained(limit, limit.isReached ? limit.atLeast : 1);
   for (const [replica, waitsUs] of limit.waitsUs?.entries() ?? [])
     for (const [at, waitUs] of waitsUs.entries()) {
       const elapsedUs = visits[replica]!.elapsedUs[at]!;
@@ -68,6 +91,13 @@ function limitOf(
     }
   return limit;
 }
+
+/** With a larger fraction of a service's spans missing, its limit can be higher than it seems. */
+const MAX_LOST = 0.02;
+
+export const hasLostSpans = (requests: readonly Request[]): boolean =>
+  requests.filter(({ source, outcome }) => source === "lost" && outcome === "ok").length >
+  MAX_LOST * requests.length;
 
 /** A span can end when its caller hangs up while the work goes on, and a rejected request does not wait for a slot. */
 const isCutShort = ({ outcome, outage, hasFailed, calls }: Request): boolean =>
@@ -123,7 +153,8 @@ export function findServerLimit(service: Service, waits: CallWaits, toleranceUs:
   // Without the quick failures, the remaining ones are those that waited, which would bias the fit.
   const isOutlier = (one: Request): boolean =>
     isLong(one) || (quick.size > 0 && one.hasFailed && one.calls.length === 0);
-  const partOf = (some: readonly Request[]): Part => fitPart(some, waits, toleranceUs, isOutlier);
+  const hasLost = hasLostSpans(all);
+  const partOf = (some: readonly Request[]): Part => fitPart(some, waits, toleranceUs, isOutlier, hasLost);
   const shared = partOf(requests);
   const withoutBypass = (part: Part): Part[] => {
     const bypasses = (one: Request): boolean =>
@@ -224,12 +255,21 @@ function joinParts(parts: readonly Part[]): ServerLimit {
 const leadOf = (request: Request, { delayed }: CallWaits): number =>
   delayed.has(request.calls[0]!) ? NaN : leadEndOf(request) - request.startUs;
 
+/** The fraction by which an early release can exceed the work around a request's calls. */
+const MAX_EXCESS = 0.1;
+
+/** Returns whether a slot is released before a request's last call. The scenario would hold it for too long. */
+const isReleasedBetweenCalls = ({ releaseOffsetUs }: Limit, requests: readonly Request[]): boolean =>
+  releaseOffsetUs !== undefined &&
+  -releaseOffsetUs > (1 + MAX_EXCESS) * mean(requests.map((one) => sum(outerWorkOf(one))));
+
 /** @param isOutlier - Selects requests that hold a slot, but whose times would distort the fit. */
 function fitPart(
   requests: readonly Request[],
   waits: CallWaits,
   toleranceUs: number,
   isOutlier: (request: Request) => boolean,
+  hasLost: boolean,
 ): Part {
   const heldUntil = (endOf: View["endOf"]): Part => {
     for (const request of requests) request.queuedUs = 0;
@@ -240,8 +280,10 @@ function fitPart(
         arrivalOf: ({ startUs }) => startUs,
         endOf,
         elapsedOf: (request) => (isOutlier(request) ? NaN : leadOf(request, waits)),
+        hasLost,
       },
       (request, waitUs) => (request.queuedUs = waitUs),
+      waits,
       toleranceUs,
     );
     const queuedUs = new Float64Array(requests.length);
@@ -251,13 +293,110 @@ function fitPart(
       queuedUs: limit.isReached ? queuedUs.map((_, at) => requests[at]!.queuedUs) : queuedUs,
     };
   };
-  const slots = heldUntil(({ endUs }) => endUs);
-  const { isReached, hasContention, residual } = slots.limit;
+  let slots = heldUntil(({ endUs }) => endUs);
+  const { isReached, isExact, hasContention, residual, releaseOffsetUs } = slots.limit;
   if (!(isReached || hasContention) || requests.every(({ calls }) => calls.length === 0)) return slots;
+  // A pool hides the time before a call unless that time outlasts the congestion, which mimics a queue.
+  const isCensored = !isExact && requests.some(({ calls }) => waits.delayed.has(calls[0]!));
+  if (isCensored || isReleasedBetweenCalls(slots.limit, requests))
+    slots = {
+      requests,
+      limit: { ...unexplained(slots.limit, slots.limit.atLeast), hasContention: !isCensored },
+      queuedUs: new Float64Array(requests.length),
+    };
   const { limit, queuedUs } = heldUntil(leadEndOf);
-  return limit.isExact && !limit.isLifo && limit.residual < residual
+  return limit.isExact &&
+    !limit.isLifo &&
+    limit.residual < residual + (releaseOffsetUs === undefined ? 0 : Z * Z)
     ? { requests, limit: { ...limit, isLock: true }, queuedUs }
     : slots;
+}
+
+/**
+ * Returns whether the time between an endpoint's calls includes waits that have not been found, as for a lock. Such a
+ * gap lasts longer if other requests are in the same gap.
+ */
+export function hasWaitsBetweenCalls(
+  { requests }: Endpoint,
+  { delayed }: CallWaits,
+  toleranceUs: number,
+): boolean {
+  if (requests.every(({ calls }) => calls.length === 0)) return false;
+  const timed = requests.slice(0, MAX_OBSERVATIONS).filter((one) => one.source !== "lost" && !isUntimed(one));
+  // A gap is identified by the endpoints that are called before and after it.
+  const gaps = new Map<Endpoint | undefined, Map<Endpoint | undefined, Gap[]>>();
+  for (const { instance, startUs, queuedUs, endUs, calls } of timed) {
+    let fromUs = startUs + queuedUs;
+    let before: Endpoint | undefined;
+    for (const call of [...calls, undefined]) {
+      if (!gaps.has(before)) gaps.set(before, new Map());
+      const toUs = call?.sentUs ?? endUs;
+      if (toUs >= fromUs - toleranceUs && !delayed.has(call!))
+        addToGroup(gaps.get(before)!, call?.endpoint, { instance, fromUs, toUs });
+      if (call === undefined) break;
+      fromUs = Math.max(fromUs, call.topic === undefined ? lastAttemptOf(call).receivedUs : call.sentUs);
+      before = call.endpoint;
+    }
+  }
+  const slackUs = SLACK * mean(timed.map((one) => durationOf(one) - one.queuedUs)) + toleranceUs;
+  return [...gaps.values()]
+    .flatMap((byNext) => [...byNext.values()])
+    .some((same) => dependsOnLoad(observationsOf(same, toleranceUs), slackUs));
+}
+
+interface Gap {
+  readonly instance: number;
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+const observationsOf = (gaps: readonly Gap[], toleranceUs: number): Observation[] =>
+  [...Map.groupBy(gaps, ({ instance }) => instance).values()].flatMap((own) => {
+    own.sort((a, b) => a.fromUs - b.fromUs);
+    const inFlight = overlapsOf(
+      own.map(({ fromUs }) => fromUs),
+      own.map(({ toUs }) => toUs),
+      toleranceUs,
+    );
+    return own.map(({ fromUs, toUs }, at) => ({ us: toUs - fromUs, load: inFlight[at]! }));
+  });
+
+/** Returns the time that a request works before its first call and after its last. */
+function outerWorkOf(request: Request): [leadUs: number, tailUs: number] {
+  const { startUs, queuedUs, endUs, calls } = request;
+  const doneUs = calls.reduce(
+    (latest, call) =>
+      Math.max(latest, call.topic === undefined ? lastAttemptOf(call).receivedUs : call.sentUs),
+    startUs + queuedUs,
+  );
+  return [
+    calls.length === 0 ? 0 : Math.max(0, leadEndOf(request) - startUs - queuedUs),
+    Math.max(0, endUs - doneUs),
+  ];
+}
+
+/** Returns copies of requests without some work at their end or else at their start, and the mean that was removed. */
+export function withoutOuterWork(
+  requests: readonly Request[],
+  meanUs: number,
+): { requests: Request[]; removedUs: number } {
+  const outer = requests.map(outerWorkOf);
+  const totalsUs = outer.map(sum);
+  const removedUs = Math.min(meanUs, mean(totalsUs));
+  // Some requests have less work than the mean that is removed, so the others make up for it.
+  const scale = (mean(totalsUs) - removedUs) / (mean(totalsUs.map((us) => Math.max(0, us - removedUs))) || 1);
+  return {
+    removedUs,
+    requests: requests.map((request, at) => {
+      const cutUs = totalsUs[at]! - scale * Math.max(0, totalsUs[at]! - removedUs);
+      const fromTailUs = Math.min(cutUs, outer[at]![1]);
+      return {
+        ...request,
+        endUs: request.endUs - fromTailUs,
+        queuedUs: request.queuedUs + cutUs - fromTailUs,
+      };
+    }),
+  };
 }
 
 /** Returns whether both spans of a synchronous call are known. */
@@ -283,8 +422,13 @@ export function findLimitBeforeSpans(
   );
   const delayOf = (call: Request): number =>
     isConsumer ? call.startUs - call.sentUs : overheadOf(call, waits);
-  const transitUs = calls.length === 0 ? 0 : percentile(sortedOf(calls.map(delayOf)), 0.1);
-  const leastUs = isConsumer ? calls.reduce((least, call) => Math.min(least, delayOf(call)), 0) : 0;
+  const delaysUs = sortedOf(calls.map(delayOf));
+  // If nearly all requests wait, even a low percentile includes a wait.
+  const transitUs =
+    calls.length === 0
+      ? 0
+      : Math.min(percentile(delaysUs, 0.1), delaysUs[0]! + SLACK * mean(calls.map(durationOf)) + toleranceUs);
+  const leastUs = isConsumer ? Math.min(0, delaysUs[0] ?? 0) : 0;
   const limit = limitOf(
     calls,
     {
@@ -292,11 +436,14 @@ export function findLimitBeforeSpans(
       arrivalOf: (call) => call.startUs - delayOf(call) + transitUs,
       endOf: ({ endUs }) => endUs,
       elapsedOf: (call) => delayOf(call) - leastUs,
+      hasLost: hasLostSpans(requests),
     },
     (call, waitUs) => waits.insideUs.set(call, (waits.insideUs.get(call) ?? 0) + waitUs),
+    waits,
     toleranceUs,
   );
-  if (!isConsumer) return limit;
+  if (isReleasedBetweenCalls(limit, calls)) return unexplained(limit, 1);
+  if (!isConsumer || limit.releaseOffsetUs !== undefined) return limit;
   if (!limit.isReached) {
     const waitUs = mean(calls.map(delayOf)) - transitUs;
     const isLong =
@@ -333,13 +480,41 @@ export function findPool(
       arrivalOf: ({ sentUs }) => sentUs,
       endOf: ({ receivedUs }) => receivedUs,
       elapsedOf: (call) => overheadOf(call, waits),
+      hasLost: hasLostSpans(attempts),
     },
     (call, waitUs) => waits.insideUs.set(call, waitUs),
+    waits,
     toleranceUs,
   );
-  return limit.isReached ? limit : findPoolBeforeSpans(attempts, waits, toleranceUs);
+  if (limit.isReached) return limit;
+  return (
+    findTransactionPool(attempts, waits, toleranceUs) ?? findPoolBeforeSpans(attempts, waits, toleranceUs)
+  );
 }
 
+/** Finds a pool whose connection a request holds from its first attempt to its last. */
+function findTransactionPool(
+  attempts: readonly Request[],
+  waits: CallWaits,
+  toleranceUs: number,
+): ReachedLimit | undefined {
+  if (new Set(attempts.map(({ caller }) => caller)).size > (1 - MIN_TRANSACTIONS) * attempts.length)
+    return undefined;
+  const firstCalls = new Map<Request, Request>();
+  for (const own of Map.groupBy(attempts, ({ caller }) => caller).values()) {
+    const first = own.reduce((earliest, call) => (call.sentUs < earliest.sentUs ? call : earliest));
+    const receivedUs = own.reduce((latest, call) => Math.max(latest, call.receivedUs), -Infinity);
+    firstCalls.set({ ...first, receivedUs }, first);
+  }
+  const delayed = new Set<Request>();
+  const limit = findPoolBeforeSpans([...firstCalls.keys()], { ...waits, delayed }, toleranceUs);
+  if (limit === undefined) return undefined;
+  for (const transaction of delayed) waits.delayed.add(firstCalls.get(transaction)!);
+  return { ...limit, isTransaction: true };
+}
+
+/** Transactions are tested if this fraction of the attempts follow another one of their request. */
+const MIN_TRANSACTIONS = 0.05;
 const MIN_HANDOFFS = 10;
 const MAX_LEADS = 10_000;
 /** The time within which a pool passes a connection on, in addition to the tolerance. */
@@ -410,7 +585,9 @@ function findPoolBeforeSpans(
   waits: CallWaits,
   toleranceUs: number,
 ): ReachedLimit | undefined {
+  if (waits.isSampled) return undefined;
   const replicas = byReplica(attempts);
+  if (replicas.length === 0) return undefined;
   const size = peakOf(replicas, toleranceUs);
   const poolOf = (calls: readonly Request[]): number =>
     findPoolBeforeSpans(calls, waits, toleranceUs)?.atLeast ?? size;
@@ -422,6 +599,7 @@ function findPoolBeforeSpans(
     .filter(({ caller }) => caller!.queuedUs === 0)
     .map(({ caller }) => leadEndOf(caller!) - caller!.startUs);
   const hasLead = leadsUs.length > 0 && percentile(sortedOf(leadsUs), 0.05) > 2 * (HANDOFF_US + toleranceUs);
+  const typicalUs = percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
   let [handoffs, crossings, filled] = [0, 0, 0];
   const delayed: Request[] = [];
   const endsFirst = (a: Request, b: Request): boolean => a.receivedUs < b.receivedUs;
@@ -434,8 +612,7 @@ function findPoolBeforeSpans(
       while (active.length > 0 && active[0]!.receivedUs <= call.sentUs + toleranceUs)
         released = popFromHeap(active, endsFirst);
       pushOnHeap(active, call, endsFirst);
-      // If two connections are released together, the first of two waiters does not fill the pool.
-      if (active.length >= size || call.sentUs - fullUntilUs <= HANDOFF_US + toleranceUs) delayed.push(call);
+      if (call.sentUs - fullUntilUs <= SLACK * typicalUs + HANDOFF_US + toleranceUs) delayed.push(call);
       if (active.length < size) continue;
       filled++;
       const { caller } = call;
@@ -458,7 +635,6 @@ function findPoolBeforeSpans(
   const expected = handoffs * (1 - sum(shares.map((share) => share * share)));
   if (shares.length > 1 && crossings < Math.max(MIN_HANDOFFS, expected / 2)) return undefined;
   // By chance, a call starts that soon after an end about as often as the window fits between two ends.
-  const typicalUs = percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
   const chance = (size * (HANDOFF_US + 2 * toleranceUs)) / typicalUs;
   if (handoffs < Math.max(0.15, 4 * chance) * filled) return undefined;
   for (const call of delayed) waits.delayed.add(call);

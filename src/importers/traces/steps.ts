@@ -8,11 +8,11 @@ import {
   standardDeviation,
   sum,
 } from "../../base/index.ts";
-import { driftOf, peakOverlap } from "./concurrency-limit.ts";
+import { peakOverlap } from "./concurrency-limit.ts";
 import { fitDistribution } from "./distribution.ts";
 import { lastAttemptOf, sortedOf } from "./policies.ts";
 import { leadEndOf } from "./queueing.ts";
-import type { Endpoint, Request } from "./requests.ts";
+import type { Endpoint, Request, Service } from "./requests.ts";
 
 /** A step in the scenario format. */
 export type Step = string | Readonly<Record<string, unknown>>;
@@ -31,6 +31,8 @@ export interface StepContext {
   readonly delayed: ReadonlySet<Request>;
   /** The modifier of the work before a request's first call, if that work holds a lock or a pool. */
   readonly held: Readonly<Record<string, string>> | undefined;
+  /** The pool that a request holds from its first to its last call to some services, by the service. */
+  readonly transactions: ReadonlyMap<Service, string>;
   /** Returns the `call` of a step, and its `pool` and its own `policy` if it has them. */
   readonly targetOf: (call: Request) => Target;
 }
@@ -78,11 +80,6 @@ const MAX_ORPHANS = 0.02;
 /** Fewer requests do not show that a call depends on another. */
 const MIN_FALLBACKS = 5;
 
-/** The `driftOf` one step's work above which it contains waits. */
-const MAX_DRIFT = 0.3;
-const DRIFT =
-  "consecutive requests are slow together, so a service time includes waits, as for a lock, or a slow period";
-
 const DEPENDENT = "calls that depend on each other are drawn independently";
 /** Fewer requests do not show how much the number of their calls varies. */
 const MIN_CHOICES = 100;
@@ -96,7 +93,6 @@ const doneAt = (call: Request): number =>
     ? Math.min(lastAttemptOf(call).receivedUs, Math.max(call.sentUs, call.caller!.endUs))
     : call.sentUs;
 const beginOf = ({ startUs, queuedUs }: Request): number => startUs + queuedUs;
-const byArrival = (a: Request, b: Request): number => a.instance - b.instance || a.startUs - b.startUs;
 const workOf = (request: Request): number => Math.max(0, request.endUs - beginOf(request));
 const hasFailedCall = ({ calls }: Request): boolean =>
   calls.some((call) => call.topic === undefined && lastAttemptOf(call).outcome !== "ok");
@@ -150,13 +146,11 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   const errorRate = failed.length === 0 ? undefined : toProbability(failed.length / tried.length);
   if (timed.every(({ calls }) => calls.length === 0)) {
     const censored = finished === calm ? [] : calm.filter(({ outcome }) => outcome === "timeout");
-    const worksUs = finished.slice(0, MAX_SAMPLES).sort(byArrival).map(workOf);
-    const caveats = driftOf(worksUs, context.toleranceUs) > MAX_DRIFT ? [DRIFT] : [];
     const steps = leafSteps(finished, censored.map(workOf), errorRate);
     return {
       steps: steps.with(steps.length - 1, { ...steps.at(-1)!, ...context.held }),
       samples: finished.length,
-      caveats,
+      caveats: [],
     };
   }
   const complete = orElse(
@@ -164,7 +158,7 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
     finished,
   );
   const stride = Math.ceil(complete.length / MAX_SAMPLES);
-  const samples = complete.filter((_, at) => at % stride === 0).sort(byArrival);
+  const samples = complete.filter((_, at) => at % stride === 0);
   const builder = new StepBuilder(samples, requests, context);
   const steps = builder.build();
   if (context.held !== undefined) {
@@ -238,7 +232,7 @@ class StepBuilder {
     const retried = this.#samples.filter(({ calls }) => calls.some(({ retry }) => retry !== undefined));
     if (2 * retried.filter(repeatsOtherCalls).length > retried.length)
       this.caveats.add("a retry repeats several calls, but the scenario retries only the one that failed");
-    const stepsOf = (): Step[] => [...this.#stepsOf(stages, true), ...this.#work(tailsUs, 1, true)];
+    const stepsOf = (): Step[] => [...this.#sequenceOf(stages), ...this.#work(tailsUs, 1, true)];
     const steps = stepsOf();
     const leftoverUs = this.#leftoverUs;
     if (leftoverUs < 1 && steps.length > 0) return steps;
@@ -418,16 +412,30 @@ class StepBuilder {
   /** Returns a step for work that a request does `times` times on average, or none if it is too little. */
   #work(samplesUs: readonly number[], times: number, isSerial: boolean): { serviceTime: string }[] {
     const meanUs = times * mean(samplesUs);
-    if (meanUs > this.#minWorkUs) {
-      if (driftOf(samplesUs, this.#context.toleranceUs) > MAX_DRIFT) this.caveats.add(DRIFT);
-      return [{ serviceTime: fitDistribution(samplesUs) }];
-    }
+    if (meanUs > this.#minWorkUs) return [{ serviceTime: fitDistribution(samplesUs) }];
     if (isSerial) this.#leftoverUs += meanUs;
     return [];
   }
 
-  #stepsOf(stages: readonly Stage[], isSerial: boolean): Step[] {
-    return stages.flatMap((stage, at): Step[] => {
+  /** Returns the steps of the outermost sequence, with a pool around the stages of each transaction. */
+  #sequenceOf(stages: readonly Stage[]): Step[] {
+    const parts = this.#partsOf(stages, true);
+    for (const [service, pool] of this.#context.transactions) {
+      const isPooled = ({ groups }: Stage): boolean =>
+        groups.some(({ example }) => example.topic === undefined && example.endpoint.service === service);
+      const [first, last] = [stages.findIndex(isPooled), stages.findLastIndex(isPooled)];
+      if (first === -1) continue;
+      // The work before the first call is a step of its own, and precedes the transaction.
+      const before = parts[first]!.splice(0, parts[first]!.length - 1);
+      const held = parts.slice(first, last + 1).flatMap((part) => part.splice(0));
+      if (held.length > 0) parts[first] = [...before, inPool(pool, held)];
+    }
+    return parts.flat();
+  }
+
+  /** Returns the steps of each stage. */
+  #partsOf(stages: readonly Stage[], isSerial: boolean): Step[][] {
+    return stages.map((stage, at): Step[] => {
       if (this.#fallbacks.has(stages[at - 1]!)) return [];
       const { groups, branches, leadsUs, count } = stage;
       const share = count / this.#samples.length;
@@ -444,7 +452,7 @@ class StepBuilder {
         return modifier === undefined ? steps : [wrap(modifier, steps)];
       }
       const parallel = branches
-        .map((branch) => this.#stepsOf(branch, false))
+        .map((branch) => this.#partsOf(branch, false).flat())
         .map((steps) => (steps.length === 1 ? steps[0] : steps));
       return [...lead.map((work) => ({ ...modifier, ...work })), { parallel }];
     });
@@ -505,6 +513,14 @@ class StepBuilder {
     }
     return { ...loop, steps: wrap({ probability: toProbability(meanCount / repeat) }, body) };
   }
+}
+
+/** Returns a step that holds one connection for all of some steps, even if one of them is a loop. */
+function inPool(pool: string, steps: readonly Step[]): Step {
+  const [only] = steps;
+  if (steps.length > 1) return { pool, steps };
+  if (typeof only === "string") return { call: only, pool };
+  return Object.keys(only!).join() === "steps" ? { pool, ...only } : { pool, steps };
 }
 
 /** Applies modifiers to steps, in the shortest form that has the same meaning. */

@@ -891,9 +891,9 @@ it("gives a lower bound for the limit of a service that lost spans", async () =>
   expect(text).toMatch(/concurrency: [34] # lower bound: server spans are missing/);
 });
 
-it("does not measure the steps of a request that can hold a connection between two calls", async () => {
+it("finds a pool whose connection a transaction holds between two calls", async () => {
   const acquire = slots(3);
-  const { text } = await importedSpans(
+  const { text, at, scenario } = await importedSpans(
     traces(2_000, 16, (t, _, random) => {
       const [first, second] = [workOf(random) / 2, workOf(random) / 2];
       const start = acquire(t + 20, first + 50 + second);
@@ -904,6 +904,12 @@ it("does not measure the steps of a request that can hold a connection between t
       return web(t, start + first + second + 80, spans);
     }),
   );
-  expect(text).toMatch(/home:.*# assumed.*a transaction holds it/);
+  expect(text).toContain("db: 3 # measured");
   expect(text).not.toMatch(/concurrency: 3 # measured/);
+  expect(at("services.web.endpoints.home")).toEqual([
+    { serviceTime: "20ms" },
+    { pool: "db", steps: ["db", { serviceTime: "50ms" }, "db"] },
+    { serviceTime: "30ms" },
+  ]);
+  expect(capacityOf(scenario) / 20).toBeCloseTo(1, 1);
 });

@@ -1,0 +1,165 @@
+/** Imports recordings whose waits are not those of one queue that a request holds for the length of its span. */
+import { describe, expect, it } from "vitest";
+import { createRun, estimateCapacity, type Scenario } from "../../../src/scenario/index.ts";
+import { open } from "../../scenario/open.ts";
+import { call, imported, importedSpans, slots, toOtlp, traces, type Span } from "./recording.ts";
+
+/** The mean is 100 ms. */
+const workOf = (random: () => number): number => 40 + 60 * (random() + random());
+
+const db = (from: number, to: number): Span => ({ service: "db", name: "get", from, to });
+const web = (from: number, to: number, children: readonly Span[]): Span => ({
+  service: "web",
+  name: "home",
+  from,
+  to,
+  children,
+});
+/** Returns a call whose client span has these times. */
+const query = (from: number, to: number): Span => call("web", db(from + 1, to - 1));
+
+function capacityOf(scenario: Scenario): number {
+  const { load, utilization } = estimateCapacity(scenario).bottleneck!;
+  return load[0] / utilization![0];
+}
+
+describe("a slot that is not released when the span ends", () => {
+  /** Each request holds a slot for 100 ms on average. Its span ends `lagOf` after the release. */
+  function released(limit: number, lagOf: (random: () => number) => number): Span[] {
+    const acquire = slots(limit);
+    return traces(2_500, 8 * limit, (t, _, random) => {
+      const work = workOf(random);
+      return db(t, acquire(t, work) + work + lagOf(random));
+    });
+  }
+
+  it.each([
+    [1, -30, "concurrency: 1 # assumed"],
+    [4, -25, "concurrency: 4 # assumed"],
+    [4, 25, "workers: 4 # assumed"],
+    [2, 100, "workers: 2 # assumed"],
+  ])("gives a limit of %i if spans end %i ms after the release", async (limit, lag, expected) => {
+    const { text, notes, scenario } = await importedSpans(released(limit, () => lag));
+    expect(text).toContain(expected);
+    expect(text).toMatch(/get:.* # assumed/);
+    expect(notes).toMatch(lag < 0 ? /ms after the span ends/ : /ms before the span ends/);
+    expect(capacityOf(scenario) / (10 * limit)).toBeCloseTo(1, 1);
+  });
+
+  it.each([-40, 50])("gives the capacity if the lag is random, up to %i ms", async (most) => {
+    const { text, scenario } = await importedSpans(released(4, (random) => most * random()));
+    expect(text).toMatch(/(?:concurrency|workers): 4 # assumed/);
+    expect(capacityOf(scenario) / 40).toBeCloseTo(1, 1);
+  });
+
+  it("still measures the limit if the handoff takes 1 ms", async () => {
+    expect((await importedSpans(released(4, () => -1))).text).toContain("concurrency: 4 # measured");
+  });
+
+  it("gives no limit that is too low for the load if a call follows the release", async () => {
+    const acquire = slots(3);
+    const { text, scenario } = await importedSpans(
+      traces(2_000, 26, (t, _, random) => {
+        const work = workOf(random);
+        const free = acquire(t, work) + work;
+        const log = call("web", { service: "log", from: free + 1, to: free + 69 });
+        return web(t, free + 70, [query(free - work + 10, free), log]);
+      }),
+    );
+    expect(text).toMatch(/home:.* # assumed/);
+    expect(capacityOf(scenario)).toBeGreaterThan(26);
+  });
+});
+
+describe("a pool", () => {
+  it("that also covers the work around a call gives the capacity", async () => {
+    const acquire = slots(3);
+    const { text, scenario } = await importedSpans(
+      traces(2_500, 16, (t, _, random) => {
+        const work = workOf(random);
+        const start = acquire(t + 20, 20 + work + 30);
+        return web(t, start + work + 80, [query(start + 20, start + 20 + work)]);
+      }),
+    );
+    expect(text).toContain("workers: 3 # assumed");
+    expect(capacityOf(scenario) / 20).toBeCloseTo(1, 1);
+  });
+
+  it("of one connection keeps the work before the call", async () => {
+    const acquire = slots(1);
+    const { at } = await importedSpans(
+      traces(1_500, 6, (t, _, random) => {
+        const work = workOf(random);
+        const start = acquire(t + 20, work);
+        return web(t, start + work + 30, [query(start, start + work)]);
+      }),
+    );
+    expect(at("services.web.endpoints.home")).toEqual([
+      { serviceTime: "20ms" },
+      { call: "db", pool: "db" },
+      { serviceTime: "30ms" },
+    ]);
+  });
+
+  it("that is taken between two calls does not leave its waits in measured work", async () => {
+    const acquire = slots(4);
+    const { text } = await importedSpans(
+      traces(2_500, 26, (t, _, random) => {
+        const work = workOf(random);
+        const free = acquire(t + 50, work) + work;
+        return web(t, free + 50, [query(t, t + 50), query(free, free + 50)]);
+      }),
+    );
+    expect(text).toMatch(/home:.* # assumed: .*include waits/);
+    expect(text).toMatch(/web:\n *concurrency: 10000 # assumed: unexplained waits/);
+  });
+});
+
+it("does not measure a limit for requests that are served in batches", async () => {
+  let [start, end] = [0, 0];
+  const { text } = await importedSpans(
+    traces(2_000, 40, (t, _, random) => {
+      if (t > start) [start, end] = [Math.max(t, end), Math.max(t, end) + workOf(random)];
+      return db(t, end);
+    }),
+  );
+  expect(text).not.toMatch(/(?:concurrency|get): .*# measured/);
+});
+
+it("does not measure a limit for a rate limiter that delays requests", async () => {
+  const acquire = slots(1);
+  const { text } = await importedSpans(
+    traces(2_500, 32, (t, _, random) => db(t, acquire(t, 25) + workOf(random))),
+  );
+  expect(text).not.toMatch(/(?:concurrency|get): .*# measured/);
+});
+
+it("does not measure a network latency that includes unexplained waits", async () => {
+  const partitions = [slots(1), slots(1), slots(1)];
+  const { text } = await importedSpans(
+    traces(2_000, 20, (t, _, random) => {
+      const work = workOf(random);
+      const start = partitions[Math.floor(3 * random())]!(t + 1, work);
+      return web(t, start + work + 1, [call("web", db(start, start + work), { from: t })]);
+    }),
+  );
+  expect(text).toMatch(/links: .*# assumed/);
+  expect(text).toMatch(/db:\n *concurrency: \d+ # assumed: unexplained waits/);
+});
+
+describe.each([0.7, 0.5, 0.3])("a sample of %d", (samplingRate) => {
+  it.each(["slots", "a pool"])("of requests that wait for %s runs at the recorded load", async (kind) => {
+    const acquire = slots(4);
+    const sample = traces(4_000, 36, (t, _, random) => {
+      const work = workOf(random);
+      const start = acquire(t + 10, work);
+      return kind === "slots" ? db(t + 10, start + work) : web(t, start + work, [query(start, start + work)]);
+    }).filter(({ from }) => (from * 1_000) % 1 < samplingRate);
+    const { text, scenario } = await imported([toOtlp(sample)], { samplingRate });
+    expect(capacityOf(scenario)).toBeGreaterThan(36);
+    const run = createRun(open(text, [["run.until", "60s"]]), { recordsCalls: true });
+    run.advance();
+    const { requests, errors } = run.result().endpoints![0]!;
+    expect((requests - errors) / 60).toBeGreaterThan(0.9 * 36);
+  });
+});
