@@ -427,7 +427,7 @@ export function findLimitBeforeSpans(
   const transitUs =
     calls.length === 0
       ? 0
-      : Math.min(percentile(delaysUs, 0.1), delaysUs[0]! + SLACK * mean(calls.map(durationOf)) + toleranceUs);
+      : Math.min(percentile(delaysUs, 0.1), delaysUs[0]! + (SLACK / 2) * mean(calls.map(durationOf)));
   const leastUs = isConsumer ? Math.min(0, delaysUs[0] ?? 0) : 0;
   const limit = limitOf(
     calls,

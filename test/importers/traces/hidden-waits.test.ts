@@ -115,6 +115,19 @@ describe("a pool", () => {
   });
 });
 
+it("measures a limit whose wait precedes the server span if nearly all requests wait", async () => {
+  const acquire = slots(1);
+  const { text, scenario } = await importedSpans(
+    traces(1_500, 9.6, (t, _, random) => {
+      const work = workOf(random);
+      const start = acquire(t + 1, work);
+      return web(t, start + work + 1, [call("web", db(start, start + work), { from: t })]);
+    }),
+  );
+  expect(text).toContain("concurrency: 1 # measured");
+  expect(capacityOf(scenario) / 10).toBeCloseTo(1, 1);
+});
+
 it("does not measure a limit for requests that are served in batches", async () => {
   let [start, end] = [0, 0];
   const { text } = await importedSpans(
