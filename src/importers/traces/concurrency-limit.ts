@@ -215,13 +215,15 @@ function hasHiddenWaits(
     }
   }
   const slackUs = SLACK * held.mean + toleranceUs;
+  const weight = Math.min(1, MAX_OBSERVATIONS / held.count);
   return [...byClass.values()].some(
     (own) =>
-      dependsOnLoad(own, slackUs) ||
+      dependsOnLoad(own, slackUs, weight) ||
       (waitsUs !== undefined &&
         dependsOnLoad(
           own.map(({ us, waitUs }) => ({ us, load: waitUs })),
           slackUs,
+          weight,
         )),
   );
 }

@@ -11,23 +11,22 @@ export interface Observation {
 
 /** Differences within this fraction of a request's time are ignored, because a busy host causes them too. */
 export const SLACK = 0.03;
-/** The test needs no more observations than this. */
-export const MAX_OBSERVATIONS = 5_000;
+/** A difference that this many observations do not show is too small to matter. */
+export const MAX_OBSERVATIONS = 3_000;
 
 /** The quantiles of `load` at which the observations are split in two. */
 const SPLITS = [0.03, 0.1, 0.3, 0.5, 0.7, 0.9, 0.97];
 /** Chance exceeds this scaled Kolmogorov-Smirnov distance with a probability of 2 exp(-2 × 2.1²), or 0.03%. */
 const CRITICAL_DISTANCE = 2.1;
-/** A smaller distance between two distribution functions does not matter, even if it is significant. */
-const MIN_DISTANCE = 0.05;
 
 /**
  * Returns whether the durations that started at a low and at a high load have different distributions, by the
  * two-sample Kolmogorov-Smirnov test.
  *
  * @param slackUs - The distributions count as equal if a shift by this much aligns them.
+ * @param weight - The fraction of an observation that each one counts as.
  */
-export function dependsOnLoad(observations: readonly Observation[], slackUs: number): boolean {
+export function dependsOnLoad(observations: readonly Observation[], slackUs: number, weight = 1): boolean {
   if (observations.length === 0) return false;
   const sorted = observations.toSorted((a, b) => a.us - b.us);
   const loads = new Float64Array(sorted.map(({ load }) => load)).sort();
@@ -40,7 +39,7 @@ export function dependsOnLoad(observations: readonly Observation[], slackUs: num
       (load < quantile || (load === quantile && !isHighest) ? low : high).push(us);
     if (low.length === 0) return false;
     const distance = Math.max(leadOf(low, high, slackUs), leadOf(high, low, slackUs));
-    return distance > Math.max(MIN_DISTANCE, CRITICAL_DISTANCE * Math.sqrt(1 / low.length + 1 / high.length));
+    return distance > CRITICAL_DISTANCE * Math.sqrt((1 / low.length + 1 / high.length) / weight);
   });
 }
 
