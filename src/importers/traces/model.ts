@@ -257,6 +257,7 @@ class ModelBuilder {
     const { toleranceUs } = this.#graph;
     const inSpansOf = (service: Service): ServerLimit => findServerLimit(service, this.#waits, toleranceUs);
     const inSpans = this.#services.map(inSpansOf);
+    const contended = new Set(this.#services.filter((_, at) => inSpans[at]!.hasContention));
     const beforeSpans = this.#services.map((service, at) => {
       // The wait of a single caller can be for its pool or for the service. The two limits act alike, so the service gets it.
       const limit = inSpans[at]!.isReached
@@ -265,7 +266,9 @@ class ModelBuilder {
       if (limit?.isReached === true) return limit;
       if (limit?.brokerWaitUs !== undefined) return { ...inSpans[at]!, brokerWaitUs: limit.brokerWaitUs };
       for (const [caller, attempts] of attemptsByCaller(service)) {
-        const pool = this.#clients.has(caller) ? undefined : findPool(attempts, this.#waits, toleranceUs);
+        const pool = this.#clients.has(caller)
+          ? undefined
+          : findPool(attempts, this.#waits, toleranceUs, contended.has(caller));
         if (pool !== undefined) this.#addPool(caller, [service], pool);
       }
       if (limit?.hasContention === true) this.#waitedFor.add(service);

@@ -2,6 +2,7 @@
 import {
   addToGroup,
   addValue,
+  countLeading,
   createMoments,
   type Moments,
   mean,
@@ -12,7 +13,7 @@ import {
 } from "../../base/index.ts";
 import { findLimit, overlapsOf, peakOverlap, residualOfWork, Z, type Limit } from "./concurrency-limit.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK, type Observation } from "./independence.ts";
-import { callTimeOf, lastAttemptOf, sortedOf } from "./policies.ts";
+import { attemptsOf, callTimeOf, lastAttemptOf, sortedOf } from "./policies.ts";
 import { requestsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 import { quickFailuresOf } from "./shedding.ts";
 
@@ -467,11 +468,16 @@ export function findLimitBeforeSpans(
 /** Messages wait for a worker if their mean delay exceeds this fraction of their work, among at least this many. */
 const [MIN_BROKER_WAIT, MIN_MESSAGES] = [0.25, 30];
 
-/** Returns the size of the pool that one service has for its calls to another, or undefined if none was exhausted. */
+/**
+ * Returns the size of the pool that one service has for its calls to another, or undefined if none was exhausted.
+ *
+ * @param hasWaits - Whether the caller's requests wait for something that its own limit does not explain.
+ */
 export function findPool(
   attempts: readonly Request[],
   waits: CallWaits,
   toleranceUs: number,
+  hasWaits: boolean,
 ): ReachedLimit | undefined {
   const limit = limitOf(
     attempts.filter((call) => hasBothSpans(call) && !call.caller!.isMistimed),
@@ -487,17 +493,22 @@ export function findPool(
     toleranceUs,
   );
   if (limit.isReached) return limit;
-  return (
-    findTransactionPool(attempts, waits, toleranceUs) ?? findPoolBeforeSpans(attempts, waits, toleranceUs)
-  );
+  const transactions = transactionsOf(attempts);
+  const findWith = (find: typeof findPoolBeforeSpans): ReachedLimit | undefined => {
+    const delayed = new Set<Request>();
+    const held = transactions && find([...transactions.keys()], { ...waits, delayed }, toleranceUs);
+    if (held === undefined) return find(attempts, waits, toleranceUs);
+    for (const transaction of delayed) waits.delayed.add(transactions!.get(transaction)!);
+    return { ...held, isTransaction: true };
+  };
+  return findWith(findPoolBeforeSpans) ?? (hasWaits ? findWith(findPoolInGaps) : undefined);
 }
 
-/** Finds a pool whose connection a request holds from its first attempt to its last. */
-function findTransactionPool(
-  attempts: readonly Request[],
-  waits: CallWaits,
-  toleranceUs: number,
-): ReachedLimit | undefined {
+/**
+ * Returns each request's attempts as one call that lasts from the first to the last, mapped to the first. Returns
+ * undefined if few requests have several.
+ */
+function transactionsOf(attempts: readonly Request[]): Map<Request, Request> | undefined {
   if (new Set(attempts.map(({ caller }) => caller)).size > (1 - MIN_TRANSACTIONS) * attempts.length)
     return undefined;
   const firstCalls = new Map<Request, Request>();
@@ -506,11 +517,47 @@ function findTransactionPool(
     const receivedUs = own.reduce((latest, call) => Math.max(latest, call.receivedUs), -Infinity);
     firstCalls.set({ ...first, receivedUs }, first);
   }
-  const delayed = new Set<Request>();
-  const limit = findPoolBeforeSpans([...firstCalls.keys()], { ...waits, delayed }, toleranceUs);
-  if (limit === undefined) return undefined;
-  for (const transaction of delayed) waits.delayed.add(firstCalls.get(transaction)!);
-  return { ...limit, isTransaction: true };
+  return firstCalls;
+}
+
+/**
+ * Finds a pool from the time between a call and the step before it. Unlike `findPoolBeforeSpans`, this tolerates calls
+ * that are too short, and hosts that are too busy, to show the moment at which a connection is passed on.
+ */
+function findPoolInGaps(
+  attempts: readonly Request[],
+  waits: CallWaits,
+  toleranceUs: number,
+): ReachedLimit | undefined {
+  const calls = byReplica(attempts).flat();
+  const gapsUs = new Map<Request, number>();
+  for (const [caller, own] of Map.groupBy(calls, (call) => call.caller!)) {
+    const endsUs = sortedOf(caller.calls.flatMap(attemptsOf).map(({ receivedUs }) => receivedUs));
+    for (const call of own) {
+      const endUs = Math.min(call.sentUs + toleranceUs, call.receivedUs);
+      const readyUs = endsUs[countLeading(endsUs.length, (at) => endsUs[at]! < endUs) - 1] ?? caller.startUs;
+      gapsUs.set(call, Math.max(0, call.sentUs - readyUs));
+    }
+  }
+  const workUs = calls.length === 0 ? 0 : percentile(sortedOf([...gapsUs.values()]), 0.1);
+  const delayed: Request[] = [];
+  const limit = limitOf(
+    calls,
+    {
+      replicaOf: ({ caller }) => caller!.instance,
+      arrivalOf: (call) => call.sentUs - Math.max(0, gapsUs.get(call)! - workUs),
+      endOf: ({ receivedUs }) => receivedUs,
+      elapsedOf: (call) => gapsUs.get(call)!,
+      hasLost: false,
+    },
+    (call) => delayed.push(call),
+    waits,
+    toleranceUs,
+  );
+  // With an offset, the limit covers more or less than the call, which a pool step cannot express.
+  if (!limit.isReached || limit.hasContention || limit.releaseOffsetUs !== undefined) return undefined;
+  for (const call of delayed) waits.delayed.add(call);
+  return limit;
 }
 
 /** Transactions are tested if this fraction of the attempts follow another one of their request. */

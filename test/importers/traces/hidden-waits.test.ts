@@ -176,3 +176,34 @@ describe.each([0.7, 0.5, 0.3])("a sample of %d", (samplingRate) => {
     expect((requests - errors) / 60).toBeGreaterThan(0.9 * 36);
   });
 });
+
+describe("a pool for short queries on a busy host", () => {
+  const database = { "db.system.name": "postgresql" };
+  const clientSpan = (name: string, from: number, to: number): Span => ({
+    service: "web",
+    kind: "client",
+    name,
+    // Starts are whole milliseconds. This also removes the fraction in the recording's epoch.
+    from: Math.floor(from) - 0.137,
+    to: Math.floor(from) - 0.137 + to - from,
+    attributes: database,
+  });
+
+  it.each([1, 3])("is found if a request holds a connection for %d queries", async (queries) => {
+    const acquire = slots(4);
+    const { at, scenario } = await importedSpans(
+      traces(3_000, 70, (t, _, random) => {
+        const [lag, work] = [2 * random(), 20 + 50 * random()];
+        const start = acquire(t, lag + work) + lag;
+        const spans = Array.from({ length: queries }, (__, index) =>
+          clientSpan("SELECT", start + (index * work) / queries, start + ((index + 1) * work) / queries),
+        );
+        const end = start + work + 8 * random() * random();
+        return web(t, end, [clientSpan("pg-pool.connect", t, start), ...spans]);
+      }),
+    );
+    expect(at("services.web.pools")).toEqual({ postgresql: 4 });
+    expect(Object.keys(at("services.postgresql.endpoints") as object)).toEqual(["SELECT"]);
+    expect(capacityOf(scenario) / (4 / 0.046)).toBeCloseTo(1, 1);
+  });
+});
