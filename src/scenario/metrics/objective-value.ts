@@ -718,7 +718,7 @@ function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): 
       ),
     ];
     const blockedUs = (startUs: number, endUs: number): number =>
-      blockedSinceUs.reduce((sum, sinceUs) => sum + Math.max(0, endUs - Math.max(startUs, sinceUs)), 0);
+      sum(blockedSinceUs.map((sinceUs) => Math.max(0, endUs - Math.max(startUs, sinceUs))));
     const activeUs = Math.max(REQUEST_BIN_US, group.closedLoopClients * untilUs - blockedUs(0, untilUs));
     for (const { byStart } of group.operations.values())
       unsent +=
