@@ -30,7 +30,7 @@ study:
       description: No change.
     cache:
       description: A cache in front of the database. Writes invalidate their keys.
-      services.cache: { program: cache, calls: db }
+      services.cache: { program: cache, calls: db, policy: { timeout: 500ms } }
       clients.users.calls: cache
     read replicas:
       description: A primary and two asynchronous replicas. Reads go to any of the three.

@@ -134,6 +134,7 @@ export { allFaultsOf, ruleTargetsOf, toFault } from "./compile/fault-plan.ts";
 export { parseError, parseExpression } from "./expressions/parse-expression.ts";
 export { nearestMetric } from "./parse/suggestions.ts";
 export { errorInFlag, type TextDiagnostic } from "./parse/diagnostic.ts";
+export { outcomesByOperation, type OperationOutcomes } from "./metrics/request-log.ts";
 export { delayClaim, isDelayed, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {
   DEADLINE_ADVICE,

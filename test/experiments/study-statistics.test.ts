@@ -50,6 +50,16 @@ it.each([
   expect(analyze([[SPREAD]], limit).candidates[0]!.outcomes[0]).toMatchObject({ status, isClose });
 });
 
+// The interval is 50 ± 12.7 × 1.
+it.each([
+  [36, "missed"],
+  [48, "borderline"],
+  [52, "borderline"],
+  [64, "met"],
+])("a limit of %d on two runs of 49 and 51 is %s", (limit, status) => {
+  expect(analyze([[[49, 51]]], limit).candidates[0]!.outcomes[0]!.status).toBe(status);
+});
+
 it.each([
   [2, ["1"]],
   [3, []],

@@ -135,7 +135,7 @@ describe("requirements", () => {
   it("decide the verdict for the decision, the selected candidates, or any candidate", async () => {
     const section = `
   seeds: 3
-  candidates: { fast: {}, slow: { services.s.serviceTime: 9ms } }
+  candidates: { fast: {}, slow: { services.s.serviceTime: 9ms, network.latency: 100ms } }
   require: metric(latency mean) < 15ms`;
     expect((await run(section)).verdict).toBe("valid");
     expect((await run(`${section}\n  decision: slow`)).verdict).toBe("invalid");
@@ -252,6 +252,30 @@ run: { until: 10s }`;
 });
 
 describe("comparisons", () => {
+  it("do not prefer a design that is faster because its responses are degraded", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  candidates: { whole: {}, degraded: { services.t: { errorRate: 100%, serviceTime: 1ms } } }\n  minimize: latency mean to 10s",
+      QUEUE.replace(
+        "s: { serviceTime: exponential(5ms) }",
+        "s: { concurrency: 9, endpoints: { read: { call: t, optional: true } } }\n  t: { serviceTime: 5ms }",
+      ).replace("s: { concurrency: 9,", "s: { concurrency: 9, policy: {},"),
+    );
+    expect(column(result)[0]!.versusBest).toMatchObject({ name: "degraded", order: "worse" });
+    expect(result.candidates[0]!.dominatedBy).toEqual([]);
+    expect(result.risks).toMatchObject([
+      { candidate: "degraded", text: expect.stringContaining("100% of the responses were degraded") },
+    ]);
+  });
+
+  it("do not prefer a design that is cheaper because closed-loop clients send it less", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  candidates: { fast: {}, slow: { services.s.serviceTime: 80ms } }\n  minimize: cost to 10s",
+      `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 20ms")}`,
+    );
+    expect(column(result)[0]!.versusBest).toMatchObject({ name: "slow", order: "worse" });
+    expect(result.candidates[0]!.dominatedBy).toEqual([]);
+  });
+
   it("do not prefer a design that is cheaper because it drops messages", async () => {
     const result = await run(
       "\n  seeds: 3\n  candidates: { complete: {}, dropping: { services.w.serviceTime: 50ms, services.q.maxLength: 5 } }\n  minimize: cost to 10s",
@@ -568,6 +592,14 @@ describe("short runs", () => {
       "not from 10 s on in a run of 100 s",
     ],
     [
+      "a memory leak, and clients that stop when the run does",
+      systemOf(
+        "db: { serviceTime: 1ms, memory: { limit: 100MB, leakPerRequest: 20kB } }",
+        "calls: db, until: 10s, policy: { timeout: 100ms }",
+      ),
+      "not from 10 s on in a run of 100 s",
+    ],
+    [
       "a slow memory leak",
       systemOf("db: { serviceTime: 1ms, memory: { limit: 100MB, leakPerRequest: 1kB } }", "calls: db"),
       "reaches its limit about every 1000 s",
@@ -691,7 +723,7 @@ describe("short runs", () => {
       "calls: db, policy: { timeout: 100ms }",
       `faults: [{ at: 9.3s, crash: db${end} }]`,
     );
-    expect(column(await run("\n  seeds: 2\n  require: metric(availability) > 85%", system))[0]!.status).toBe(
+    expect(column(await run("\n  seeds: 5\n  require: metric(availability) > 85%", system))[0]!.status).toBe(
       status,
     );
   });

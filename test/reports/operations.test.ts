@@ -406,6 +406,18 @@ describe("a run that is too short", () => {
     client("calls: api, rate: 20/s"),
   );
 
+  it("finds the limit of an endpoint that gets 2% of the requests", async () => {
+    const yaml = small(
+      "api: { concurrency: 200, endpoints: { browse: { serviceTime: 2ms }, pay: { call: pay, policy: { rateLimit: { rate: 4/s } } } } }, pay: { concurrency: 10 }",
+      "users: { calls: api, rate: 100/s, mix: { browse: 98, pay: 2 }, slo: 95%, policy: { timeout: 2s } }",
+    ).replace("until: 2s", "until: 10s");
+    // 4/s is 2% of 200/s.
+    const [, low, high] = /saturates .*?at (\d+) to (\d+) req/
+      .exec(await textOf("capacity", yaml, "5%/month"))!
+      .map(Number);
+    expect([low! > 100, low! <= 200, high! >= 200, high! < 300]).toEqual([true, true, true, true]);
+  });
+
   it("does not overrule the estimated limit of a slow service", async () => {
     const slow = small(
       `${API}, export: { concurrency: 1, serviceTime: 10s }`,

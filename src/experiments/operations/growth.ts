@@ -12,6 +12,7 @@ import {
   growingInFlight,
   largeBacklog,
   measureSlos,
+  outcomesByOperation,
   peakRate,
   sizePathOf,
   systemsOf,
@@ -19,6 +20,7 @@ import {
   withSimulatedValues,
   type CapacityEstimate,
   type GroupSlo,
+  type OperationOutcomes,
   type ResourceEstimate,
   type Run,
   type RunResult,
@@ -116,6 +118,8 @@ const MAX_RETREATS = 5;
 const SIDE_EFFECTS = ["degraded-rate", "messages-dropped", "messages-lost"];
 /** A rise in those by this fraction of the requests counts as saturation. */
 const MIN_SKIPPED = 0.02;
+/** So does a rise by this fraction in the failed or degraded requests of one operation. */
+const MIN_FAILING = 0.05;
 const MIN_RUN_US = 10e6;
 /** Closed-loop clients are saturated if each gets less than this fraction of its throughput at a light load. */
 const MIN_CLOSED_LOOP_SHARE = 0.9;
@@ -331,6 +335,7 @@ interface Probe {
   readonly run: LoadBounds["run"];
   readonly result: RunResult;
   readonly slos: readonly GroupSlo[];
+  readonly operations: ReadonlyMap<string, OperationOutcomes>;
   readonly isBacklogGrowing: boolean;
   readonly hasLargeBacklog: boolean;
   readonly unsteady: string | undefined;
@@ -343,6 +348,8 @@ class LoadSearch {
   readonly #plan: GrowthPlan;
   readonly #seed: string;
   readonly #groups: ReturnType<typeof groupsOf>;
+  /** The clauses that select each endpoint in the mix of a client group. */
+  readonly #endpoints: readonly string[];
   readonly #probes = new Map<number, Probe>();
   #error: Parsed<never> | undefined;
   #exceededLimit: string | undefined;
@@ -353,6 +360,13 @@ class LoadSearch {
     this.#plan = plan;
     this.#seed = seed;
     this.#groups = groupsOf(scenario);
+    this.#endpoints = this.#groups.flatMap(({ name, workload }) =>
+      ((workload as Load).endpointMix ?? []).flatMap(({ endpoint, weight }) =>
+        endpoint === undefined || weight === 0
+          ? []
+          : `${name === undefined ? "" : `of ${name} `}endpoint ${endpoint}`,
+      ),
+    );
   }
 
   limits(): Parsed<LoadLimits> {
@@ -463,10 +477,23 @@ class LoadSearch {
     this.#exceededLimit ??= run?.exceededLimit;
     if (run === undefined || run.exceededLimit !== undefined) return undefined;
     const atUs = run.cluster.spec.untilUs;
+    const result = run.result({ omitsRecovery: true });
     const probe = {
       factor,
       run: { set: set!, seed: this.#seed, atUs },
-      result: run.result({ omitsRecovery: true }),
+      result,
+      operations: new Map([
+        ...outcomesByOperation(run.cluster, atUs / 2),
+        ...this.#endpoints.map((scope) => {
+          const [available, degraded] = endpointMetricsOf(scope, atUs);
+          const completed = result.coverage[available]?.covered ?? 0;
+          const failed = completed * (1 - (result.metrics[available] ?? 1));
+          return [
+            scope,
+            { completed, failed, degraded: completed * (result.metrics[degraded] ?? 0) },
+          ] as const;
+        }),
+      ]),
       isBacklogGrowing: (growingBacklog(run.cluster) ?? growingInFlight(run.cluster)) !== undefined,
       hasLargeBacklog: largeBacklog(run.cluster) !== undefined,
       unsteady: factor === 1 ? whyUnsteady(scenario!, run) : undefined,
@@ -493,6 +520,7 @@ class LoadSearch {
           (metric) => `${metric}${name === undefined ? "" : ` of ${name}`}${from}`,
         ),
       ),
+      this.#endpoints.flatMap((scope) => endpointMetricsOf(scope, untilUs)),
     );
     const parsed = parseVariant(this.#source, [...set, ...measuring(metrics).slice(1)]);
     if (parsed.ok) return { run: runToEnd(parsed.value, this.#seed, untilUs), set, scenario: parsed.value };
@@ -500,7 +528,9 @@ class LoadSearch {
     return undefined;
   }
 
-  #isSaturated({ result, factor, isBacklogGrowing }: Probe, light: Probe): boolean {
+  #isSaturated(probe: Probe, light: Probe): boolean {
+    const { result, factor, isBacklogGrowing } = probe;
+    if (hasFailingOperation(probe, light, 3)) return true;
     if (isBacklogGrowing || skippedFraction(result) > skippedFraction(light.result) + MIN_SKIPPED)
       return true;
     return this.#groups.some(({ perSecond, count }, index) => {
@@ -522,7 +552,9 @@ class LoadSearch {
   }
 
   /** Returns a load that a run shows to be sustainable. A short run can hide a slight overload. */
-  #sustained({ factor, result, hasLargeBacklog }: Probe, light: Probe): number {
+  #sustained(probe: Probe, light: Probe): number {
+    const { factor, result, hasLargeBacklog } = probe;
+    if (hasFailingOperation(probe, light, 1)) return 0;
     if (this.#plan.hasClosedLoop) return factor;
     if (hasLargeBacklog) return 0;
     const offered = factor * this.#plan.rate;
@@ -530,6 +562,28 @@ class LoadSearch {
     const usual = light.result.metrics["availability"] || 1;
     return factor * Math.min(1, sustainedLoad(offered, result) / offered / usual);
   }
+}
+
+function endpointMetricsOf(scope: string, untilUs: number): [availability: string, degradedRate: string] {
+  const clauses = `${scope} from ${formatDuration(untilUs / 2)}`;
+  return [`availability ${clauses}`, `degraded-rate ${clauses}`];
+}
+
+/**
+ * Returns whether some operation or endpoint of a client group fails or is degraded more often than at a light load. A rare one
+ * hardly affects the group's availability.
+ *
+ * @param errors - The number of standard errors that the rise must exceed.
+ */
+function hasFailingOperation({ operations }: Probe, light: Probe, errors: number): boolean {
+  return Array.from(operations).some(([key, { completed, failed, degraded }]) => {
+    const usual = light.operations.get(key);
+    if (usual === undefined) return false;
+    const [bad, usualBad] = [failed + degraded, usual.failed + usual.degraded];
+    const pooled = (bad + usualBad) / (completed + usual.completed);
+    const error = Math.sqrt(pooled * (1 - pooled) * (1 / completed + 1 / usual.completed));
+    return bad / completed - usualBad / usual.completed > Math.max(MIN_FAILING, errors * error);
+  });
 }
 
 function skippedFraction({ metrics, coverage }: RunResult): number {

@@ -22,6 +22,7 @@ export interface Load {
   readonly from?: number;
   readonly until?: number;
   readonly maxOperations?: number;
+  readonly endpointMix?: readonly { readonly endpoint?: string; readonly weight: number }[];
 }
 
 /** Returns the settings that replace what a scenario measures. Without checks, a run need not record its history. */

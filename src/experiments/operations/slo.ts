@@ -14,13 +14,7 @@ import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { describeRamp, failingSystemsOf } from "../study/short-run.ts";
-import {
-  LONG_RUN_FACTOR,
-  longRunSetting,
-  parseVariant,
-  type SweepSet,
-  type SweepSource,
-} from "../sweep/sweep.ts";
+import { longRunSettings, parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
 
 export interface SloJob {
@@ -80,7 +74,7 @@ export function runSloJob(source: SweepSource, { seed, isNormal, isLong }: SloJo
   const removal = [...removalOf(incidents), ...withoutTimedRules(original.value)];
   const set = isNormal ? removal : [];
   const metrics = BURN_ALERTS.map(({ name }) => `time-to-detect ${name}`);
-  const longer = isLong ? [longRunSetting(LONG_RUN_FACTOR * original.value.untilUs)] : [];
+  const longer = isLong ? longRunSettings(original.value) : [];
   const parsed = parseVariant(source, [...set, ...longer, ...measuring(metrics)]);
   if (!parsed.ok) return parsed;
   const { untilUs, document } = parsed.value;

@@ -1,5 +1,5 @@
 /** Derives a study's matrix, Pareto front, sensitivity points and trade-off points from its runs. */
-import { sum } from "../../base/index.ts";
+import { mean, sum } from "../../base/index.ts";
 import { worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { SampleMean } from "../statistics/sample-mean.ts";
 import { checkVerdictsOf } from "./checks.ts";
@@ -47,6 +47,8 @@ export interface CandidateResult extends StudyCandidate {
   readonly verdict: Verdict;
   /** The runs, by quality scenario and then by seed. */
   readonly runs: readonly (readonly StudyRun[])[];
+  /** By quality scenario, the requests that it serves in full, as a fraction of the most that any candidate does. */
+  readonly served: readonly number[];
   /** One for each column. */
   readonly outcomes: readonly RankedOutcome[];
   /** The candidates that are better in some criterion and no worse in any. It is empty on the Pareto front. */
@@ -121,14 +123,14 @@ export function analyzeStudy(
   );
   const isFallingBehind = (candidate: number): boolean =>
     cells[candidate]!.some(({ runs }) => runs.every(({ growingBacklog }) => growingBacklog !== undefined));
-  const unserved = cells.map((row) => row.map(({ runs }) => unservedFractionOf(runs)));
+  const served = cells.map((row) => row.map(({ runs }) => servedRateOf(runs)));
   const dominates = (one: number, other: number): boolean =>
     !isUnsettled[one]! &&
     // A design that falls further and further behind is not better than one that keeps up.
     (!isFallingBehind(one) || isFallingBehind(other)) &&
     !isUnsettled[other]! &&
-    // Nor is one that looks cheap or consistent because it fails requests or drops messages.
-    unserved[one]!.every((fraction, scenario) => fraction <= unserved[other]![scenario]! + MIN_EFFECT) &&
+    // Nor is one that looks fast, cheap or consistent because it does less work.
+    served[one]!.every((rate, scenario) => rate >= (1 - MIN_EFFECT) * served[other]![scenario]!) &&
     checks[other]!.every((verdicts, scenario) =>
       Array.from(verdicts).every(
         ([name, verdict]) =>
@@ -141,6 +143,10 @@ export function analyzeStudy(
     ...candidate,
     verdict: worstVerdict(matrix[index]!.map(({ status }) => VERDICTS[status ?? "met"])),
     runs: cells[index]!.map(({ runs }) => runs),
+    served: served[index]!.map((rate, scenario) => {
+      const most = Math.max(...served.map((row) => row[scenario]!));
+      return most === 0 ? 1 : rate / most;
+    }),
     outcomes: matrix[index]!.map((outcome, at) => ({
       ...outcome,
       versusBest:
@@ -191,11 +197,13 @@ export function analyzeStudy(
   return { plan, seeds, confidence, columns, candidates, points: [...decisions, ...settings] };
 }
 
-/** Returns the failed requests and lost messages of some runs, as a fraction of their requests. */
-function unservedFractionOf(runs: readonly StudyRun[]): number {
-  const counts = runs.flatMap(({ requests }) => requests ?? []);
-  const lost = counts.flatMap(({ failed, losses = [] }) => [failed, ...losses.map(({ count }) => count)]);
-  return sum(lost) / Math.max(1, sum(counts.map(({ completed }) => completed)));
+/** Returns the requests per run and unit of time that succeeded without a degraded response or a lost message. */
+function servedRateOf(runs: readonly StudyRun[]): number {
+  const rates = runs.map(({ requests, degraded = 0, untilUs }) => {
+    const { completed = 0, failed = 0, losses = [] } = requests ?? {};
+    return Math.max(0, completed - failed - degraded - sum(losses.map(({ count }) => count))) / untilUs;
+  });
+  return mean(rates);
 }
 
 const VERDICTS = { met: "valid", missed: "invalid", borderline: "unknown", unknown: "unknown" } as const;

@@ -1,5 +1,5 @@
 /** The jobs of a study: one that plans it, and one for each run. */
-import { ok, recordOf, referencesIn, type InputError, type Result } from "../../base/index.ts";
+import { ok, recordOf, referencesIn, sum, type InputError, type Result } from "../../base/index.ts";
 import {
   boundedBelow,
   checksReferencedBy,
@@ -13,6 +13,7 @@ import {
   hasLoadEnded,
   isDelayed,
   limitsCount,
+  outcomesByOperation,
   Topology,
   type Measurement,
   type Objective,
@@ -24,7 +25,7 @@ import { addRequests, type RequestCounts } from "../failed-requests.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
 import {
   LONG_RUN_FACTOR,
-  longRunSetting,
+  longRunSettings,
   parseVariant,
   type SweepSet,
   type SweepSource,
@@ -62,8 +63,12 @@ export interface StudyRun {
   readonly growingBacklog?: string;
   /** The requests that completed, and the work that was lost. */
   readonly requests?: RequestCounts;
+  /** The number of successful requests whose response was degraded. */
+  readonly degraded?: number;
   /** Set if no client sends until the end of the run, so that a longer run would add no requests. */
   readonly hasLoadEnded?: true;
+  /** In a long run, the settings that extend it. */
+  readonly set?: SweepSet;
   /** In a long run, set if a fault or a change in traffic makes its start differ from the rest. */
   readonly hasIncident?: true;
   /** The longest mean time to repair of the random failures that continue throughout the run, if there are any. */
@@ -97,7 +102,8 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
   const criteria = criteriaOf(normal.value, job.maximized);
   if (job.isLong !== true) return ok(measure(normal.value, criteria, job.seed));
   const { untilUs } = normal.value;
-  const long = parseVariant(source, [...job.set, longRunSetting(LONG_RUN_FACTOR * untilUs)]);
+  const set = longRunSettings(normal.value);
+  const long = parseVariant(source, [...job.set, ...set]);
   if (!long.ok) return ok(unfinished(criteria, LONG_RUN_FACTOR * untilUs, long.error[0]!.problem));
   // A limit on a count applies to a period of the normal duration. Other limits use all of the remaining time.
   const delaysUs = criteria.map((one) => (isCountLimit(one) ? long.value.untilUs - untilUs : untilUs));
@@ -106,6 +112,7 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
   const run = measure({ ...long.value, document }, [...criteria, ...delayed], job.seed, true);
   return ok({
     ...run,
+    set,
     observations: criteria.map((_, at) => ({
       ...run.observations[at]!,
       later: { ...run.observations[criteria.length + at]!, fromUs: delaysUs[at]! },
@@ -262,7 +269,8 @@ function measure(
     ...(skipped && { skippedFault: `"${skipped.text}" had no effect: ${skipped.why}` }),
     ...(growingBacklog !== undefined && { growingBacklog }),
     requests: addRequests(undefined, report),
-    ...((!hasLoad(scenario) || hasLoadEnded(cluster, untilUs)) && { hasLoadEnded: true }),
+    degraded: sum(Array.from(outcomesByOperation(cluster).values(), ({ degraded }) => degraded)),
+    ...((!hasLoad(scenario) || hasLoadEnded(cluster, untilUs - 1)) && { hasLoadEnded: true }),
     ...(repairUs > 0 && { repairUs }),
   };
 }

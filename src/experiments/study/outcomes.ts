@@ -10,11 +10,11 @@ import {
 } from "../statistics/sample-mean.ts";
 import { differenceOf } from "../sweep/cell-sweep.ts";
 import { tooFewFor, type TooFew } from "../sweep/cell.ts";
-import { LONG_RUN_FACTOR } from "../sweep/sweep.ts";
+import { LONG_RUN_FACTOR, type SweepSet } from "../sweep/sweep.ts";
 import { isAverage, isBinary, limitsAverage, magnitudeOf, maxOf, type Criterion } from "./criteria.ts";
 import type { Observation, StudyRun } from "./jobs.ts";
 
-/** `borderline` means that the runs disagree, and that their mean is within the noise of the limit. */
+/** `borderline` means that the mean of the runs is within the noise of the limit. */
 export type RequirementStatus = "met" | "missed" | "borderline" | "unknown";
 
 /** The result of one criterion for one design. */
@@ -43,6 +43,8 @@ export interface Outcome {
 
 export interface LongOutcome {
   readonly untilUs: number;
+  /** The settings that extend a run. */
+  readonly set: SweepSet;
   /** The mean over the long runs, or of its lower bounds. Undefined if a run has no value. */
   readonly value: number | undefined;
   /** Whether an average differs from the estimate by more than the noise, and not only because an incident is diluted. */
@@ -83,7 +85,7 @@ function withLongRuns(
   index: number,
 ): Outcome {
   const { estimate, status } = outcome;
-  const { untilUs, hasIncident } = longRuns[0]!;
+  const { untilUs, set = [], hasIncident } = longRuns[0]!;
   const observations = longRuns.map((run) => run.observations[index]!);
   const values = observations.map(lowValueOf);
   const value = values.every((one) => one !== undefined) ? mean(values) : undefined;
@@ -96,8 +98,12 @@ function withLongRuns(
   const unfinished = longRuns.find(({ isUnfinished }) => isUnfinished)?.observations[index]!.note;
   const transient = unfinished ?? transientOf(observations.map(({ later }) => later!));
   const run = `a run of ${formatTime(untilUs)}`;
-  const long = { untilUs, value, differs };
-  const extended = { ...outcome, long, transient: transient && `in ${run}, ${transient}` };
+  const long = { untilUs, set, value, differs };
+  const extended = {
+    ...outcome,
+    long,
+    transient: transient && (transientOf(outcome.observations) ?? `in ${run}, ${transient}`),
+  };
   const undecided = (reason: string, contradicting = 0): Outcome => ({
     ...extended,
     status: "unknown",
@@ -248,11 +254,14 @@ function statusOf(
   const [passed, failed] = ["valid", "invalid"].map(
     (verdict) => observations.filter((one) => one.verdict === verdict).length,
   ) as [number, number];
-  if (passed === observations.length) return "met";
-  if (failed === 0) return "unknown";
-  if (failed === observations.length || !limitsAverage(criterion)) return "missed";
   const { limit = 0, isHigherBetter } = criterion;
   const { low, high } = estimate ?? {};
+  // A few runs can all fall on one side of the limit by chance.
+  const isWithinNoise = limitsAverage(criterion) && !isLowerBound && low! < limit && limit < high!;
+  if (passed === observations.length) return isWithinNoise ? "borderline" : "met";
+  if (failed === 0) return "unknown";
+  if (!limitsAverage(criterion)) return "missed";
+  if (failed === observations.length) return isWithinNoise ? "borderline" : "missed";
   if (isHigherBetter ? (high ?? Infinity) < limit && !isLowerBound : (low ?? 0) > limit) return "missed";
   // A percentile is infinite if slightly too many requests fail, so that one such run says little about the others.
   if (estimate?.value === Infinity && (passed === 0 || !/ p[\d.]+\b/.test(criterion.metric!)))

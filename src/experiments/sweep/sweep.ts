@@ -2,7 +2,9 @@ import type { InputError, Result } from "../../base/index.ts";
 import { err, formatDuration, ok, recordOf } from "../../base/index.ts";
 import {
   advanceToVerdict,
+  clientGroupsOf,
   findParam,
+  formatPath,
   columnsOf,
   delayClaim,
   findSettingConflicts,
@@ -180,9 +182,12 @@ type ClaimVerdict = RunResult["claims"][number]["verdict"];
 /** Searches and studies check their conclusions with runs that last this many times the scenario's duration. */
 export const LONG_RUN_FACTOR = 10;
 
-/** Returns the setting that extends a run to `untilUs`. */
-export function longRunSetting(untilUs: number): SweepSet[number] {
-  return ["run.until", formatDuration(untilUs)];
+/** Returns the settings that make a run `LONG_RUN_FACTOR` times as long, together with the load that ends when it does. */
+export function longRunSettings({ document, untilUs }: Scenario): SweepSet {
+  const paths = clientGroupsOf(document).flatMap(({ path, workload }) =>
+    (workload as { until?: number }).until === untilUs ? formatPath([...path, "until"]) : [],
+  );
+  return ["run.until", ...paths].map((path) => [path, formatDuration(LONG_RUN_FACTOR * untilUs)]);
 }
 
 /**

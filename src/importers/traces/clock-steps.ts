@@ -1,13 +1,12 @@
 /** Aligns the clocks of processes, and finds those that were set back, so that requests from different times appear to overlap. */
 import { addToGroup, percentile } from "../../base/index.ts";
 import { endpointsOf, requestsOf, type Request, type Service } from "./requests.ts";
+import type { Period } from "./span-order.ts";
 
 /** Offsets between two clocks count as equal within this time. */
 const MIN_STEP_US = 100_000;
 /** Fewer calls with an offset of their own are outliers. */
 const MIN_CALLS = 10;
-
-type Period = readonly [fromUs: number, toUs: number];
 
 const isTimed = ({ source, hasClientSpan, topic, outcome }: Request): boolean =>
   source === "server" && hasClientSpan && topic === undefined && outcome === "ok";
@@ -61,9 +60,16 @@ export function alignProcesses(services: readonly Service[]): void {
   }
 }
 
-/** Sets `isMistimed`, and returns the services that have such requests. */
-export function markClockSteps(services: readonly Service[]): Service[] {
-  const repeated = new Map<number, Period[]>();
+/**
+ * Sets `isMistimed`, and returns the services that have such requests.
+ *
+ * @param known - The result of `findRepeats` for each process that has any.
+ */
+export function markClockSteps(
+  services: readonly Service[],
+  known: ReadonlyMap<number, Period[]>,
+): Service[] {
+  const repeated = new Map(known);
   const addRepeats = (
     instance: number,
     epochs: readonly Request[][],

@@ -326,9 +326,11 @@ class ManifestMerger {
   #applyRoutes(manifest: Manifest): void {
     const routes = listOf(manifest.spec["http"]);
     // Envoy uses the first route that matches, so the routes after a catch-all have no effect.
-    const route = routes.find(({ match }) => match === undefined);
-    if (routes.some((one) => one !== route))
+    const route = routes.find(({ match }) => match === undefined || listOf(match).some(matchesAll));
+    if (routes[0] !== route)
       this.#ignore("they apply to only some requests", manifest, "the routes with `match`");
+    if (route !== undefined && route !== routes.at(-1))
+      this.#ignore("an earlier route matches every request", manifest, "the later routes");
     if (routes.length === 0) this.#ignore("only HTTP routes are read", manifest);
     if (route === undefined) return;
     for (const key of ["fault", "mirror", "mirrors", "redirect", "directResponse"])
@@ -490,4 +492,13 @@ function policyOfRoute(
     retry.set("maxAttempts", measured(1, `${source} retries no failure that is simulated`));
   else retry.set("retryOn", measured([...new Set(failures)], source));
   return policy;
+}
+
+/** Returns whether one condition in the `match` of a route holds for every request. */
+function matchesAll({ name: _, uri, ...others }: Readonly<Record<string, unknown>>): boolean {
+  const { prefix, regex } = asRecord(uri);
+  return (
+    Object.keys(others).length === 0 &&
+    (uri === undefined || prefix === "/" || regex === ".*" || regex === "/.*")
+  );
 }

@@ -36,6 +36,7 @@ import {
   type ReachedLimit,
   type ServerLimit,
 } from "./queueing.ts";
+import { findProtection } from "./protection.ts";
 import { attemptsByCaller, isSynchronous, lateEndsOf, refineCalls } from "./refine-calls.ts";
 import { replicasOf } from "./replicas.ts";
 import {
@@ -523,6 +524,11 @@ class ModelBuilder {
       const shared = this.#policyOf(others.length > 0 ? others : calls);
       for (const [endpoint, own] of stricter)
         ownPolicies.set(endpoint, { ...asRecord(valueOf(shared)), ...asRecord(valueOf(own)) });
+      const protection = shared instanceof Map ? findProtection(requests, calls) : undefined;
+      if (protection !== undefined) {
+        (shared as Findings).set(protection.key, protection.finding);
+        this.#graph.notes.push(`The calls from ${labelOf(service)} to ${labelOf(target)} ${protection.note}`);
+      }
       sectionOf(findings, "policies").set(this.#names.get(target)!, shared);
       this.#callers.get(target)!.push(this.#names.get(service)!);
     }
@@ -674,7 +680,10 @@ class ModelBuilder {
         "policy",
         isTraced
           ? this.#policyOf(requests)
-          : unknownPolicyOf(slowestOf(requests.filter(({ outage }) => outage === undefined))),
+          : unknownPolicyOf(
+              slowestOf(requests.filter(({ outage }) => outage === undefined)),
+              "the clients record no spans",
+            ),
       );
       this.#callers.get(target)!.push(name);
     }

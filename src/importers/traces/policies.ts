@@ -186,9 +186,9 @@ const tightTimeoutOf = (slowestUs: number): string =>
   formatMeasured(Number(Math.max(10_000, 1.5 * slowestUs).toPrecision(2)));
 
 /** The policy of calls of which none has failed. Such calls say nothing about retries. */
-export function unknownPolicyOf(slowestUs: number): Finding {
+export function unknownPolicyOf(slowestUs: number, detail = "no call failed"): Finding {
   const timeout = unknownTimeoutOf(slowestUs);
-  const maxAttempts: Finding = { value: 1, basis: "lower bound", detail: "no call failed", alternative: 3 };
+  const maxAttempts: Finding = { value: 1, basis: "lower bound", detail, alternative: 3 };
   return {
     value: { timeout: timeout.value },
     basis: "assumed",

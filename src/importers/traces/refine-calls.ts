@@ -26,7 +26,7 @@ export const attemptsByCaller = (service: Service): Map<Service, Request[]> =>
   Map.groupBy(requestsOf(service).filter(isSynchronous), ({ caller }) => caller!.endpoint.service);
 
 /** Classifies the calls, adds to the graph's notes, and returns the services that reject requests under load. */
-export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Service, Shedding> {
+export function refineCalls({ services, toleranceUs, notes, repeats }: CallGraph): Map<Service, Shedding> {
   alignProcesses(services);
   for (const service of services)
     for (const attempts of attemptsByCaller(service).values()) markTimeouts(attempts);
@@ -38,7 +38,7 @@ export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Se
     notes.push(
       `Server spans end long after their callers received the response: ${formatList(late)}. Their end times were replaced with those of the client spans.`,
     );
-  const stepped = markClockSteps(services).map(labelOf);
+  const stepped = markClockSteps(services, repeats).map(labelOf);
   if (stepped.length > 0)
     notes.push(
       `The clock of ${formatList(stepped)} was set back during the recording, or one instance ID stands for several hosts. Requests whose times are ambiguous do not count toward limits or service times.`,
@@ -54,7 +54,7 @@ export function refineCalls({ services, toleranceUs, notes }: CallGraph): Map<Se
   });
   if (outages.length > 0)
     notes.push(
-      `The traces include an outage of ${formatList(outages)}. These requests show timeouts and retries, but do not count toward service times, error rates or limits.`,
+      `The traces include an outage of ${formatList(outages)}. These requests show timeouts and retries, but do not count toward service times, error rates or limits. If the real system recovered but the scenario does not, the scenario lacks a protection, and its recovery threshold is too low.`,
     );
   const hidden = services.flatMap(describeAbandoned);
   if (hidden.length > 0)

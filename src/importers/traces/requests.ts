@@ -1,5 +1,6 @@
 /** Joins spans into trees of requests. A request has its server's view, and its caller's view if it has a caller. */
 import { addToGroup, formatList, pluralize, pushAll } from "../../base/index.ts";
+import { findRepeats, type Period } from "./span-order.ts";
 import { ID_PLACEHOLDER, OUTCOMES, type Outcome } from "./conventions.ts";
 import type { Process, SpanKind } from "./span-formats.ts";
 import { COLUMN, NO_PROCESS, RowIndex, type Operation, type SpanTable } from "./span-table.ts";
@@ -61,6 +62,8 @@ export interface CallGraph {
   readonly toleranceUs: number;
   /** The stated sampling rate of each root request that has one. */
   readonly samplingRates: ReadonlyMap<Request, number>;
+  /** By process, the periods that its clock repeated. */
+  readonly repeats: ReadonlyMap<number, Period[]>;
   readonly notes: string[];
 }
 
@@ -171,7 +174,25 @@ class GraphBuilder {
       withPaths.length > 0 &&
         `The endpoints of ${formatList(withPaths)} are named after URL paths, because their spans have no \`http.route\`. A name can still contain an ID or a user name, so review the names before you share the scenario.`,
     ].filter((note) => note !== false);
-    return { services, toleranceUs: this.#toleranceUs(), samplingRates: this.#samplingRates, notes };
+    return {
+      services,
+      toleranceUs: this.#toleranceUs(),
+      samplingRates: this.#samplingRates,
+      repeats: this.#findRepeats(),
+      notes,
+    };
+  }
+
+  #findRepeats(): Map<number, Period[]> {
+    const endsUs = new Map<number, number[]>();
+    for (let row = 0; row < this.#table.length; row++)
+      if (this.#owners[row] !== undefined && this.#operationOf(row).kind === "server")
+        addToGroup(endsUs, this.#table.get(row, COLUMN.process), this.#timeOf(row, COLUMN.endUs));
+    return new Map(
+      Array.from(endsUs, ([process, own]) => [process, findRepeats(own)] as const).filter(
+        ([, { length }]) => length > 0,
+      ),
+    );
   }
 
   #operationOf(row: number): Operation {

@@ -111,7 +111,7 @@ function describeShortfall(system: ImportedSystem, simulated: readonly EndpointT
   });
   return short.length === 0
     ? undefined
-    : `The scenario contradicts the recording, so do not rely on its predictions. It completes fewer requests than the real system did in ${formatList(short)}. A limit is too low, an error rate is too high, or service times include waits.`;
+    : `The scenario contradicts the recording, so do not rely on its predictions. It completes fewer requests than the real system did in ${formatList(short)}. A limit is too low, an error rate is too high, service times include waits, or the recorded load was above the capacity.`;
 }
 
 /**

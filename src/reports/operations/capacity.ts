@@ -120,7 +120,7 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
     ...(unreached === undefined
       ? compareWithEstimate(projection, saturation, bottleneck)
       : [
-          `That is the estimated limit of ${escape(nameOf(unreached))}. The simulation does not confirm it: its runs sustain ${doc.link(formatLoad(simulated.low, simulated.low, plan), simulated.run)}. They may be too short to show a slow overload, so plan with the estimate unless longer runs sustain that load too.`,
+          `The load at saturation is the estimated limit of ${escape(nameOf(unreached))}. The simulation does not confirm it: its runs sustain ${doc.link(formatLoad(simulated.low, simulated.low, plan), simulated.run)}. They may be too short to show a slow overload, so plan with the estimate unless longer runs sustain that load too.`,
         ]),
     ...(exceededLimit === undefined
       ? []
@@ -328,10 +328,10 @@ function assumptions({ plan, growth }: Projection): string[] {
     "There are no faults, including load spikes under `faults`. A system can fail to recover from a fault well below these limits; `lightcone threshold` finds that load.",
     plan.hasVaryingLoad &&
       "The scenario's load varies. Today's load is the peak of every client group, sustained and at the same time.",
-    `Simulated limits are ranges over ${SEEDS} seeds. The system is saturated if a backlog keeps growing, or if requests start to fail, degrade or be dropped.`,
+    `Simulated limits are ranges over ${SEEDS} seeds. The system is saturated if a backlog keeps growing, if 5% more of the requests for one operation fail or are degraded, or if 2% of all work is skipped.`,
     plan.hasClosedLoop &&
       "Closed-loop clients grow in number and slow down instead of overloading the system. They count as saturated once each has lost 10% of its throughput.",
-    "Each estimated limit follows from the operational laws, and assumes that the earlier limits have been removed.",
+    "Each estimated limit follows from the operational laws, and assumes that the earlier limits have been removed. The estimates omit the limits in call policies, such as bulkheads, but the runs include them.",
     scaled.length > 0 &&
       escape(
         `Limits and runs have autoscaled services at their maximum: ${formatList(scaled.map(({ name, maxReplicas }) => `${name} with ${pluralize(maxReplicas, "replica")}`))}. Today's utilization is that of the initial replicas. With fewer replicas, the SLO can be missed earlier.`,

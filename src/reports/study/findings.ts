@@ -1,10 +1,9 @@
 /** The conclusions of a study, as sentences that the CLI, the web app and the reports share. */
-import { formatList, formatWordList, pluralize } from "../../base/index.ts";
+import { formatList, formatPercent, formatWordList, pluralize } from "../../base/index.ts";
 import {
   checksOf,
   formatFailedRequests,
   isBinary,
-  longRunSetting,
   MIN_COMPARED_SEEDS,
   type CandidateResult,
   type CriterionEffect,
@@ -209,6 +208,9 @@ function runAfter(
   return point.kind === "setting" ? { ...run, set: [...run.set, [point.setting, values![side]]] } : run;
 }
 
+/** A smaller fraction of degraded responses is not a risk. */
+const MIN_DEGRADED = 0.01;
+
 /** Returns the requirements that a candidate misses, nearly misses or is not shown to meet, and other causes for concern. */
 function risksOf(result: StudyResult, candidate: number): Finding[] {
   const { outcomes, runs } = result.candidates[candidate]!;
@@ -232,7 +234,7 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
     const state = formatStatus(outcome).replace(/^met$/, "nearly missed");
     const text = `${columnLabel(result, column)}: ${state}${status === "unknown" ? ":" : "."} ${detail}`;
     const run = runOf(result, candidate, column.scenario, long?.contradicting ?? worst);
-    const set = long?.contradicting === undefined ? run.set : [...run.set, longRunSetting(long.untilUs)];
+    const set = long?.contradicting === undefined ? run.set : [...run.set, ...long.set];
     return [{ candidate, text, run: { ...run, set } }];
   });
   const fragile = result.points.flatMap((point) =>
@@ -258,6 +260,9 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
     );
     const lossy =
       isMeasured || isMissed ? undefined : formatFailedRequests(`seed 1${where}`, cell[0]!.requests);
+    const degraded = labels.some((label) => label.includes("degraded"))
+      ? 0
+      : (cell[0]!.degraded ?? 0) / (cell[0]!.requests?.completed ?? 0);
     const growing = cell.findIndex(({ growingBacklog }) => growingBacklog !== undefined);
     return [
       ...finding(
@@ -265,6 +270,12 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
         `Violates ${formatList(violated)}${where}.`,
       ),
       ...(lossy === undefined ? [] : finding(0, `${lossy} No criterion measures the availability.`)),
+      ...(degraded > MIN_DEGRADED
+        ? finding(
+            0,
+            `With seed 1${where}, ${formatPercent(degraded, 1)} of the responses were degraded. No criterion measures that.`,
+          )
+        : []),
       ...finding(
         growing,
         `A backlog that no requirement limits keeps growing${where}: ${cell[growing]?.growingBacklog ?? ""}.`,

@@ -1,5 +1,11 @@
 /** The two reports of a study: its result, and a decision record in the format of MADR 4.0 (adr.github.io/madr). */
-import { formatList, formatSettingLabel, InvalidInputError, shorten } from "../../base/index.ts";
+import {
+  formatList,
+  formatPercent,
+  formatSettingLabel,
+  InvalidInputError,
+  shorten,
+} from "../../base/index.ts";
 import {
   checksOf,
   MAX_STUDY_SEEDS,
@@ -179,6 +185,9 @@ function matrixTable(doc: ReportDocument, result: StudyResult, scenario: number)
   );
 }
 
+/** An option that serves this fraction fewer requests than another gets no credit for having the best values. */
+const MAX_SHORTFALL = 0.05;
+
 /** Returns what speaks for and against an option. */
 function argumentsOf(
   doc: ReportDocument,
@@ -187,7 +196,7 @@ function argumentsOf(
   candidate: number,
 ): string[] {
   const { columns, candidates } = result;
-  const { outcomes, verdict } = candidates[candidate]!;
+  const { outcomes, verdict, served } = candidates[candidate]!;
   const described = columns.map((column, at) => {
     const outcome = outcomes[at]!;
     const value = doc.link(
@@ -207,15 +216,17 @@ function argumentsOf(
           : ""),
     );
     if (outcome.status !== undefined && outcome.status !== "met") return [];
-    // A design that serves nothing also has no stale reads and no lost writes.
-    const isFailing = columns.some(
-      ({ scenario, metric }, other) =>
-        scenario === column.scenario &&
-        /^(?:availability|error-rate)/.test(metric ?? "") &&
-        outcomes[other]!.status === "missed",
-    );
-    if (isFailing && isBest && !/^\S*cost(?: |$)/.test(column.metric ?? "")) return [];
-    if (outcome.transient !== undefined || outcome.versusBest?.isContradicted === true)
+    // A design that serves nothing is also fast and cheap, and has no stale reads.
+    const shortfall = 1 - served[column.scenario]!;
+    if (
+      isBest &&
+      shortfall > MAX_SHORTFALL &&
+      !/^(?:availability|error-rate|goodput)/.test(column.metric ?? "")
+    )
+      return `Neutral, because ${label} is ${value}, but it serves ${formatPercent(shortfall, 0)} fewer requests in full than another option.`;
+    if (outcome.versusBest?.isContradicted === true)
+      return `Neutral, because ${label} is ${value}${outcome.status === "met" ? ", which meets the requirement" : ""}, and ${versus}.`;
+    if (outcome.transient !== undefined)
       return `Undecided, because ${label} is ${value}, but longer runs can change that.`;
     if (isBest && !(isTied && column.isRequired))
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;

@@ -90,6 +90,7 @@ export function tradeOffsOf(result: StudyResult): TradeOffs {
     caption: [
       "Bars are means with confidence intervals.",
       panels.some(({ axis }) => axis?.limit !== undefined) && "Dashed lines are required limits.",
+      panels.some(({ label }) => /\bcost\b(?!-per)/.test(label)) && "Costs are per month.",
       checks.some(({ cells }) => cells.some(({ text }) => text.includes(" +"))) &&
         "+N stands for N more names.",
       shown.length < columns.length &&

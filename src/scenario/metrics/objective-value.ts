@@ -427,7 +427,13 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
   const transient = findTransient(request, objective, run);
   const growth = transient && findUnboundedGrowth(request, run);
   // The backlog may be harmless, such as the abandoned requests at a paused replica, so it gives only a bound.
-  if (growth && value !== null) return { value, bounds: [value, Infinity], note: growth };
+  if (growth && value !== null)
+    return {
+      value,
+      bounds: [value, Infinity],
+      note: growth,
+      ...(coverage && { requests: coverage.covered }),
+    };
   const range = isOpen && value !== Infinity ? computeBounds(request, value, run) : undefined;
   const ends = range ? [range.low, range.high] : [value ?? 0, bestCase ?? value ?? 0];
   const omission =
@@ -460,7 +466,7 @@ function findOmission(
   { requests, covered }: Coverage,
   run: RunView,
 ): { worst: number; note: string } | undefined {
-  const { name, of, endpoint, fromUs = 0 } = request;
+  const { name, of, fromUs = 0 } = request;
   const toUs = Math.min(request.toUs ?? Infinity, run.untilUs);
   const isLatency = isLatencyMetric(name);
   if (!isLatency && name !== AVAILABILITY && name !== ERROR_RATE) return undefined;
@@ -473,8 +479,7 @@ function findOmission(
   let omitted = 0;
   for (const group of followUp(run, request).groups) {
     if (group.closedLoopClients === 0 || !inScope.has(group.name)) continue;
-    const own = Array.from(group.operations).filter(([operation]) => operation === (endpoint ?? operation));
-    const { byStart, byEnd } = mergeSeries(own.map(([, series]) => series));
+    const { byStart, byEnd } = mergeSeries([...group.operations.values()]);
     const meansUs = byStart.latencyUs.flatMap((us, row) => (us > 0 ? us / byStart.succeeded[row]! : []));
     const usualUs = Math.max(
       REQUEST_BIN_US,
@@ -496,7 +501,10 @@ function findOmission(
     });
     const blockedUs = (countsFailures ? failedUs : 0) + (isLatency ? sum(stalledUs) : 0);
     const activeUs = Math.max(REQUEST_BIN_US, group.closedLoopClients * (toUs - fromUs) - blockedUs);
-    omitted += Math.round((sumBins(byStart, fromUs, toUs).requests * blockedUs) / activeUs);
+    // The metric can cover only some of the group's requests, such as those for one endpoint.
+    omitted += Math.round(
+      (Math.min(requests, sumBins(byStart, fromUs, toUs).requests) * blockedUs) / activeUs,
+    );
   }
   if (omitted === 0) return undefined;
   const note = `closed-loop clients did not send about ${pluralize(omitted, "request")} while they waited. Give them a \`rate\``;

@@ -159,6 +159,13 @@ describe("a VirtualService", () => {
     expect(at(POLICY)).toEqual({ timeout: "30s" });
     expect(notes).toContain("the routes with `match` of VirtualService reviews");
   });
+
+  it("uses a route whose prefix matches every request, and not the one after it", async () => {
+    const first = `{ match: [{ uri: { prefix: / } }], timeout: 5s, ${TO_REVIEWS} }`;
+    const { at, notes } = await imported([CALM, routes(`${first}, { timeout: 1s, ${TO_REVIEWS} }`)]);
+    expect(at(`${POLICY}.deadline`)).toBe("5s");
+    expect(notes).toContain("the later routes of VirtualService reviews");
+  });
 });
 
 it("lists the objects that it does not use", async () => {

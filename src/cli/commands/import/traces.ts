@@ -1,5 +1,13 @@
 /** Imports traces: reads them, ranks the assumptions, asks for those that matter, and checks the fit. */
-import { InvalidInputError, ok, err, shellQuote, type InputError, type Result } from "../../../base/index.ts";
+import {
+  InvalidInputError,
+  ok,
+  err,
+  shellQuote,
+  unknownName,
+  type InputError,
+  type Result,
+} from "../../../base/index.ts";
 import {
   AssumptionRanking,
   fixedExperiment,
@@ -16,7 +24,7 @@ import {
   withAnswer,
   type ImportedSystem,
 } from "../../../importers/index.ts";
-import { parseScenario, type RunResult, type Scenario } from "../../../scenario/index.ts";
+import { parsePath, parseScenario, type RunResult, type Scenario } from "../../../scenario/index.ts";
 import { executeExperiment, type ExecutionOutcome } from "../../execution/run-experiment.ts";
 import { withPrompts } from "../../input/prompts.ts";
 import type { ExecutorFlags } from "../../options/experiment-options.ts";
@@ -97,6 +105,12 @@ function answer(
   text: string,
   cause: string,
 ): Result<ImportedSystem, readonly InputError[]> {
+  const [section, name, key] = parsePath(setting) ?? [];
+  const names = [...(system.settings.get("services") as ReadonlyMap<string, unknown>).keys()];
+  if (section === "services" && key !== undefined && !names.includes(String(name)))
+    return err([
+      unknownName({ file: `${cause} ${setting}`.trim(), line: 0, column: 0 }, "service", String(name), names),
+    ]);
   const answered = withAnswer(system, setting, text);
   const parsed = parse(answered, `${cause} ${setting}`.trim());
   return parsed.ok ? ok(answered) : parsed;
