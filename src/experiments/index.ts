@@ -57,7 +57,13 @@ export { checksOf, type CellChecks } from "./study/checks.ts";
 export { MAX_STUDY_SEEDS } from "../scenario/index.ts";
 export { isBinary } from "./study/criteria.ts";
 export type { Observation } from "./study/jobs.ts";
-export { MIN_COMPARED_SEEDS, type Outcome } from "./study/outcomes.ts";
+export {
+  compareOutcomes,
+  isNoWorse,
+  MIN_COMPARED_SEEDS,
+  perComparison,
+  type Outcome,
+} from "./study/outcomes.ts";
 export { cellSettingsOf, decisionSettingsOf, planStudy, type StudyPlan } from "./study/plan.ts";
 export { Study } from "./study/study.ts";
 export * from "./sweep/provenance.ts";

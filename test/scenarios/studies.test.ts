@@ -91,7 +91,11 @@ test("the figure shows which candidates meet the requirements, what each gives u
     ["Misses a requirement", "monolith", ["missed availability in slow provider"]],
     ["Misses a requirement", "monolith with bulkhead", ["unranked availability in normal", "missed availability in sale"]],
   ]);
-  expect((await figureOf("read-scaling")).map(([group, name]) => [group, name])).toEqual([
+  const scaling = await figureOf("read-scaling");
+  // One database is cheaper than the cache, and has no stale reads, but only because it serves nothing.
+  expect(scaling[0]![2]).toEqual(["worse availability in write-heavy"]);
+  expect(scaling[3]![2]).toEqual(expect.arrayContaining(["unranked stale-reads in growth", "unranked cost in growth"]));
+  expect(scaling.map(([group, name]) => [group, name])).toEqual([
     ["Meets every requirement", "cache"],
     ["Meets every requirement", "shards"],
     ["Meets every requirement; dominated by shards", "read replicas"],
@@ -104,7 +108,7 @@ test("the figure of the stores shows CAP and PACELC", async () => {
   const [weaker, unavailable, slower] = ["worse strongest in all scenarios", "worse availability in majority partition", "worse write-latency in no fault"];
   for (const [name, own] of flaws) expect(own.includes(weaker) || own.includes(unavailable), name).toBe(true);
   expect(flaws.get("Raft")).toEqual([slower, unavailable, "worse latency in slow replica"]);
-  expect(flaws.get("multi-leader")).toEqual([weaker]);
+  expect(flaws.get("multi-leader")).toEqual([weaker, "unranked lost-updates in clock skew"]);
   // Without this panel, a single node would seem to dominate the replicated stores that are linearizable.
   expect(flaws.get("single node")).toContain("worse availability in node crash");
 });

@@ -2,10 +2,13 @@
 import { formatList } from "../../base/index.ts";
 import {
   checksOf,
+  compareOutcomes,
   isBinary,
+  isNoWorse,
   MIN_COMPARED_SEEDS,
+  perComparison,
   type CandidateResult,
-  type RankedOutcome,
+  type Outcome,
   type SampleMean,
   type StudyResult,
 } from "../../experiments/index.ts";
@@ -39,7 +42,7 @@ export interface Cell {
   readonly estimate?: SampleMean | undefined;
 }
 
-/** `best` includes the values within the noise of the best one. `unranked` means that the runs cannot be compared. */
+/** `best` includes the values within the noise and within 5% of the best one. `unranked` means that the runs cannot tell. */
 export type Rating = "best" | "worse" | "missed" | "undecided" | "unranked";
 
 const VERDICTS = {
@@ -56,27 +59,21 @@ export function tradeOffsOf(result: StudyResult): TradeOffs {
     Number(checksOf(runs.flat()).isConsistent === false);
   const sorted = result.candidates.toSorted((a, b) => rankOf(a) - rankOf(b));
   const candidates = Array.from(Map.groupBy(sorted, (one) => groupOf(result, one)).values()).flat();
-  const shown = shownColumns(result);
+  const ratings = columns.map((_, at) => ratingsOf(result, at));
+  const shown = shownColumns(result, ratings);
   const panels = shown.map((at): Panel => {
     const column = columns[at]!;
     const { label, metric, isHigherBetter, limit } = column;
     const format = (value: number): string =>
       isBinary(column) ? `${100 * value}%` : formatMetric(metric!, value);
-    const scoreOf = ({ long }: RankedOutcome): number => (isHigherBetter ? 1 : -1) * (long?.value ?? NaN);
-    const challengers = candidates.flatMap(({ outcomes }) =>
-      outcomes[at]!.versusBest?.isContradicted ? outcomes[at]! : [],
-    );
-    // The best of the normal runs need not be the best in long ones.
-    const isComparable = (outcome: RankedOutcome): boolean =>
-      result.seeds >= MIN_COMPARED_SEEDS && challengers.every((other) => scoreOf(other) <= scoreOf(outcome));
     return {
       scenario: plan.scenarios.length === 1 ? "" : plan.scenarios[column.scenario]!.name,
       label,
       axis: { isHigherBetter, limit: isBinary(column) ? undefined : limit, format },
-      cells: candidates.map(({ outcomes }) => ({
-        text: formatOutcome(column, outcomes[at]!)[0],
-        rating: ratingOf(outcomes[at]!, isComparable(outcomes[at]!)),
-        estimate: outcomes[at]!.estimate,
+      cells: candidates.map((one) => ({
+        text: formatOutcome(column, one.outcomes[at]!)[0],
+        rating: ratings[at]!.get(one)!,
+        estimate: one.outcomes[at]!.estimate,
       })),
     };
   });
@@ -89,6 +86,8 @@ export function tradeOffsOf(result: StudyResult): TradeOffs {
     panels: [...checks, ...panels],
     caption: [
       "Bars are means with confidence intervals.",
+      contendersOf(result).length < candidates.length &&
+        "The best is chosen from the candidates that miss no requirement.",
       panels.some(({ axis }) => axis?.limit !== undefined) && "Dashed lines are required limits.",
       panels.some(({ label }) => /\bcost\b(?!-per)/.test(label)) && "Costs are per month.",
       checks.some(({ cells }) => cells.some(({ text }) => text.includes(" +"))) &&
@@ -109,26 +108,62 @@ function groupOf({ columns, seeds }: StudyResult, { verdict, dominatedBy }: Cand
   return seeds < MIN_COMPARED_SEEDS ? "Too few runs to compare" : "On the Pareto front";
 }
 
-function ratingOf(
-  { status = "met", versusBest, estimate, isLowerBound }: RankedOutcome,
-  isComparable: boolean,
-): Rating {
-  if (status !== "met") return status === "missed" ? "missed" : "undecided";
-  if (versusBest?.order === "worse") return "worse";
-  const isKnown = Number.isFinite(estimate?.value) && !isLowerBound && versusBest?.order !== "unknown";
-  return isKnown && isComparable ? "best" : "unranked";
+/** Returns the candidates that miss no requirement. Without a choice among those, all show what the choice gives up. */
+function contendersOf({ candidates }: StudyResult): readonly CandidateResult[] {
+  const acceptable = candidates.filter(({ verdict }) => verdict !== "invalid");
+  return acceptable.length > 1 ? acceptable : candidates;
+}
+
+/** Rates every candidate in one column against the best of the contenders. */
+function ratingsOf(result: StudyResult, at: number): Map<CandidateResult, Rating> {
+  const { candidates, columns, seeds } = result;
+  const column = columns[at]!;
+  const confidence = perComparison(result.confidence, candidates.length - 1);
+  const scoreOf = (value = NaN): number => (column.isHigherBetter ? value : -value);
+  const isKnown = ({ estimate, isLowerBound }: Outcome): boolean =>
+    Number.isFinite(estimate?.value) && !isLowerBound;
+  const rivals = contendersOf(result)
+    .map(({ outcomes }) => outcomes[at]!)
+    .filter(isKnown);
+  const [best] = rivals.toSorted((a, b) => scoreOf(b.estimate!.value) - scoreOf(a.estimate!.value));
+  // The best of the normal runs need not be the best in long ones.
+  const challengers = rivals.filter((one) => compareOutcomes(column, best!, one, confidence).isContradicted);
+  const ratingOf = ({ outcomes, verdict, served }: CandidateResult): Rating => {
+    const outcome = outcomes[at]!;
+    const { status = "met" } = outcome;
+    if (status !== "met") return status === "missed" ? "missed" : "undecided";
+    if (best === undefined || seeds < MIN_COMPARED_SEEDS) return "unranked";
+    if (compareOutcomes(column, best, outcome, confidence).order === "worse") return "worse";
+    // A design that fails most requests is cheap, and has no stale reads.
+    const isIdle = verdict === "invalid" && served[column.scenario]! < 0.5;
+    const isBest =
+      isKnown(outcome) &&
+      (outcome === best || isNoWorse(column, best, outcome, confidence)) &&
+      challengers.every(({ long }) => scoreOf(long!.value) <= scoreOf(outcome.long?.value));
+    return isBest && !isIdle ? "best" : "unranked";
+  };
+  return new Map(candidates.map((one) => [one, ratingOf(one)]));
 }
 
 /**
  * Returns the indexes of the columns to show: every requirement that some candidate does not meet, and for each metric
  * and candidate, the quality scenario in which it is furthest from the best. Every metric has at least one.
  */
-function shownColumns({ columns, candidates }: StudyResult): number[] {
+function shownColumns(
+  { columns, candidates }: StudyResult,
+  ratings: readonly ReadonlyMap<CandidateResult, Rating>[],
+): number[] {
   const byMetric = Map.groupBy(columns.keys(), (at) => columns[at]!.metric ?? columns[at]!.label);
   return Array.from(byMetric.values(), (group) => {
-    const telling = candidates.flatMap(({ outcomes }) => {
+    const telling = candidates.flatMap((one) => {
+      const { outcomes } = one;
       const gapAt = (at: number): number => Math.abs(outcomes[at]!.versusBest!.difference?.value ?? Infinity);
-      const worse = group.filter((at) => outcomes[at]!.versusBest?.order === "worse");
+      const significant = group.filter((at) => outcomes[at]!.versusBest?.order === "worse");
+      // Otherwise, the figure would suggest that the candidate is as good as the best in every scenario.
+      const doubtful = group.filter(
+        (at) => outcomes[at]!.versusBest?.order === "noise" && ratings[at]!.get(one) === "unranked",
+      );
+      const worse = significant.length > 0 ? significant : doubtful;
       const widest = Math.max(...worse.map(gapAt));
       return [
         ...group.filter((at) => (outcomes[at]!.status ?? "met") !== "met"),

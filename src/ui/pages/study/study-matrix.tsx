@@ -47,6 +47,7 @@ export function StudyMatrix({
             {plan.scenarios.map((scenario) => (
               <th key={scenario.name} scope="col" title={describeScenario(scenario)}>
                 {scenario.name}
+                {scenario.description !== undefined && <span className="second">{scenario.description}</span>}
               </th>
             ))}
           </tr>
