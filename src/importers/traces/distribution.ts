@@ -1,6 +1,6 @@
 /** Describes measured durations as a distribution of the scenario format. */
 import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
-import { formatDuration, mean, percentile, standardDeviation } from "../../base/index.ts";
+import { countLeading, formatDuration, mean, percentile, standardDeviation, sum } from "../../base/index.ts";
 
 /** Formats a duration with three significant digits. */
 export const formatMeasured = (us: number): string => formatDuration(Math.round(Number(us.toPrecision(3))));
@@ -15,7 +15,7 @@ const CHECKED = [0.1, 0.25, 0.5, 0.75, 0.9, 0.99];
  * Returns a constant, an exponential or a lognormal distribution if one fits, and otherwise percentiles. Its mean is that
  * of the samples, because the mean decides the capacity.
  *
- * @param censoredUs - Lower bounds of durations that a timeout cut short. They extend the tail as a lognormal would.
+ * @param censoredUs - Lower bounds of durations that a timeout cut short.
  */
 export function fitDistribution(samplesUs: readonly number[], censoredUs: readonly number[] = []): string {
   const sorted = withTail(Array.from(new Float64Array(samplesUs).sort()), censoredUs);
@@ -32,7 +32,7 @@ export function fitDistribution(samplesUs: readonly number[], censoredUs: readon
       const slackUs = 0.05 * Math.max(meanUs, quantileUs);
       return quantileUs >= low! - slackUs && (quantileUs <= high! + slackUs || probability + error >= 1);
     });
-  const sigma = Number(lognormalOf(sorted, sorted.length).sigma.toFixed(2));
+  const sigma = Number(sigmaOf(sorted).toFixed(2));
   const medianUs = meanUs / Math.exp((sigma * sigma) / 2);
   if (gapsOf(sorted, meanUs).length > 0) return formatPercentiles(sorted, meanUs);
   const variation = standardDeviation(sorted) / meanUs;
@@ -54,32 +54,42 @@ function isConstant(sorted: readonly number[], meanUs: number): boolean {
   );
 }
 
-/** Fits a line to the logarithms of the lowest of `count` values against their normal scores. */
-function lognormalOf(sorted: readonly number[], count: number): { mu: number; sigma: number } {
-  const points = Array.from({ length: 19 }, (_, index) => (index + 1) / 20)
-    .filter((probability) => probability * count <= sorted.length)
-    .map((probability) => ({
-      x: normalQuantile(probability, 0, 1),
-      y: Math.log(Math.max(1, sorted[Math.ceil(probability * count) - 1]!)),
-    }));
-  if (points.length < 2) return { mu: 0, sigma: 0 };
-  const [x, y] = [mean(points.map((point) => point.x)), mean(points.map((point) => point.y))];
-  const sigma =
-    mean(points.map((point) => (point.x - x) * (point.y - y))) /
-    mean(points.map((point) => (point.x - x) * (point.x - x)));
-  return { mu: y - sigma * x, sigma };
+/** Returns the slope of the logarithms of some values against their normal scores. */
+function sigmaOf(sorted: readonly number[]): number {
+  const points = Array.from({ length: 19 }, (_, index) => (index + 1) / 20).map((probability) => ({
+    x: normalQuantile(probability, 0, 1),
+    y: Math.log(Math.max(1, sorted[Math.ceil(probability * sorted.length) - 1]!)),
+  }));
+  return sum(points.map(({ x, y }) => x * y)) / sum(points.map(({ x }) => x * x));
 }
 
+/** The tail's rate of decay is estimated from the samples above this quantile. */
+const TAIL = 0.75;
+/** Above this quantile, too few samples exceed a lower bound to draw from. */
+const LAST_KNOWN = 0.98;
+const GOLDEN_RATIO = 0.618033988749895;
+
+/**
+ * Replaces each lower bound with a value above it: one of the other durations, as in the Kaplan-Meier estimator, or
+ * beyond those, one from an exponential tail. The choices are evenly spread instead of random.
+ */
 function withTail(sorted: number[], censoredUs: readonly number[]): number[] {
-  if (censoredUs.length === 0) return sorted;
-  const count = sorted.length + censoredUs.length;
-  const { mu, sigma } = lognormalOf(sorted, count);
+  if (censoredUs.length === 0 || sorted.length === 0) return sorted;
+  const [fromUs, knownUs] = [percentile(sorted, TAIL), percentile(sorted, LAST_KNOWN)];
+  const exposureUs = sum([...sorted, ...censoredUs].map((us) => Math.max(0, us - fromUs)));
+  const scaleUs = exposureUs / Math.max(1, (1 - TAIL) * sorted.length);
+  const rankOf = (index: number): number => (0.5 + index * GOLDEN_RATIO) % 1;
   const tail = censoredUs
-    .toSorted((a, b) => a - b)
-    .map((us, index) =>
-      Math.max(us, Math.exp(mu + sigma * normalQuantile((sorted.length + index + 0.5) / count, 0, 1))),
-    );
-  return [...sorted, ...tail].sort((a, b) => a - b);
+    .filter((us) => us >= knownUs)
+    .map((us, index) => us - scaleUs * Math.log(1 - rankOf(index)));
+  const known = [...sorted, ...tail].sort((a, b) => a - b);
+  const others = censoredUs
+    .filter((us) => us < knownUs)
+    .map((us, index) => {
+      const below = countLeading(known.length, (at) => known[at]! < us);
+      return known[below + Math.floor(rankOf(index) * (known.length - below))]!;
+    });
+  return [...known, ...others].sort((a, b) => a - b);
 }
 
 type Point = readonly [rank: number, us: number];

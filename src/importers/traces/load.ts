@@ -26,6 +26,8 @@ export interface Load {
   readonly weightOf: (entry: Request) => number;
   /** The requests per second that one request between `fromUs` and `toUs` stands for. 0 if there is no rate. */
   readonly ratePerRequest: number;
+  /** Returns the requests per second that some requests between `fromUs` and `toUs` stand for, each by its own trace. */
+  readonly throughputOf: (requests: readonly Request[]) => number;
   /** Returns those of some entries that are between `fromUs` and `toUs`, or all of them if too few are. */
   readonly typicalOf: (entries: readonly Request[]) => readonly Request[];
   /** Returns the rate of a subset of the entries, in requests per second. */
@@ -140,8 +142,14 @@ export function inferLoad(
     };
   };
   const ratePerRequest = hasRate ? (1e6 * mean(recording.map(weightOf))) / (endUs - fromUs) : 0;
+  const rootOf = (request: Request): Request => {
+    while (request.caller !== undefined) request = request.caller;
+    return request;
+  };
   return {
     entries,
+    throughputOf: (requests) =>
+      hasRate ? (1e6 * sum(requests.map((one) => weightOf(rootOf(one))))) / (endUs - fromUs) : 0,
     fromUs,
     toUs: endUs,
     isSampled,

@@ -15,6 +15,7 @@ import { inferLoad, type Coverage, type Load } from "./load.ts";
 import { Namespace } from "./names.ts";
 import {
   attemptsOf,
+  endsAtTimeout,
   findStricterPolicies,
   inferPolicy,
   longTimeoutOf,
@@ -315,7 +316,7 @@ class ModelBuilder {
     )?.releaseOffsetUs;
     const notes = [
       offsetUs !== undefined &&
-        `The waits in ${label} fit best if a slot is ${describeRelease(offsetUs)}. ${offsetUs < 0 ? "The cause can be a streamed response, or a pool that only a part of the request holds. The scenario has a pool for that part." : "The cause can be cleanup after the response. The scenario adds that time to the work, so its latency is too high."}`,
+        `The waits in ${label} fit best if a slot is ${describeRelease(offsetUs)}. ${offsetUs < 0 ? "The cause can be a streamed response, a pool that only a part of the request holds, or a limit that changed. The scenario has a pool for that part." : "The cause can be cleanup after the response, or a limit that changed. The scenario adds that time to the work, so its latency is too high."}`,
       uneven !== undefined &&
         `The replicas of ${label} have different limits, from ${uneven.atLeast} to at least ${uneven.highest}. The scenario gives all of them the lowest, because that replica saturates first under an even load. Its latency is then too high.`,
       imbalance !== undefined &&
@@ -443,7 +444,13 @@ class ModelBuilder {
     const findings: Findings = new Map();
     const { imbalance, ...replicas } = replicasOf(requests);
     this.#noteDeviations(service, limit, imbalance);
-    if (replicas.value !== 1 || replicas.basis !== "measured") findings.set("replicas", replicas);
+    if (replicas.value !== 1 || replicas.basis !== "measured")
+      findings.set(
+        "replicas",
+        replicas.basis === "measured" && hasLostSpans(requests)
+          ? { ...replicas, basis: "lower bound", detail: "server spans are missing" }
+          : replicas,
+      );
     const transactional = endpointsOf([service]).filter((one) => this.#mayHoldConnection(one));
     const found = this.#concurrencyOf(service, limit);
     const isPoolSize = Array.from(this.#pools.get(service)?.values() ?? []).some(
@@ -744,7 +751,7 @@ class ModelBuilder {
     const succeeded = requests.filter(({ hasFailed }) => !hasFailed);
     const times = sortedOf(succeeded.map((request) => request.endUs - request.startUs + waitOf(request)));
     if (times.length === 0) return [];
-    const isCensored = succeeded.filter(({ outcome }) => outcome === "timeout").length > 0.01 * times.length;
+    const isCensored = succeeded.filter(endsAtTimeout).length > 0.01 * times.length;
     return [
       {
         service: this.#names.get(endpoint.service)!,
@@ -753,7 +760,7 @@ class ModelBuilder {
         p50Us: percentile(times, 0.5),
         p99Us: isCensored ? undefined : percentile(times, 0.99),
         errorRate: 1 - times.length / requests.length,
-        goodput: recorded.length > 0 ? succeeded.length * this.#load.ratePerRequest : 0,
+        goodput: recorded.length > 0 ? this.#load.throughputOf(succeeded) : 0,
       },
     ];
   }

@@ -7,6 +7,14 @@ import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
 export const callTimeOf = ({ sentUs, receivedUs }: Request): number => receivedUs - sentUs;
 export const sortedOf = (values: readonly number[]): Float64Array => new Float64Array(values).sort();
 
+/** A server span that outlasts its abandoned call by this fraction, and by this time, did not end with it. */
+const [OUTLASTING, MIN_OUTLASTING_US] = [1.05, 5_000];
+
+/** Returns whether a request's span may have ended when its caller hung up, although the work went on. */
+export const endsAtTimeout = (request: Request): boolean =>
+  request.outcome === "timeout" &&
+  request.endUs - request.startUs <= OUTLASTING * callTimeOf(request) + MIN_OUTLASTING_US;
+
 export function attemptsOf(call: Request): Request[] {
   const attempts = [call];
   for (let next = call.retry; next !== undefined; next = next.retry) attempts.push(next);

@@ -13,7 +13,7 @@ import {
 } from "../../base/index.ts";
 import { findLimit, overlapsOf, peakOverlap, residualOfWork, Z, type Limit } from "./concurrency-limit.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK, type Observation } from "./independence.ts";
-import { attemptsOf, callTimeOf, lastAttemptOf, sortedOf } from "./policies.ts";
+import { attemptsOf, callTimeOf, endsAtTimeout, lastAttemptOf, sortedOf } from "./policies.ts";
 import { requestsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 import { quickFailuresOf } from "./shedding.ts";
 
@@ -101,8 +101,10 @@ export const hasLostSpans = (requests: readonly Request[]): boolean =>
   MAX_LOST * requests.length;
 
 /** A span can end when its caller hangs up while the work goes on, and a rejected request does not wait for a slot. */
-const isCutShort = ({ outcome, outage, hasFailed, calls }: Request): boolean =>
-  outcome === "timeout" || outage === "timeout" || (outage !== undefined && hasFailed && calls.length === 0);
+const isCutShort = (one: Request): boolean =>
+  endsAtTimeout(one) ||
+  one.outage === "timeout" ||
+  (one.outage !== undefined && one.hasFailed && one.calls.length === 0);
 
 const isUntimed = (request: Request): boolean => isCutShort(request) || request.isMistimed;
 

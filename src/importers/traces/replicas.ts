@@ -51,7 +51,9 @@ export function replicasOf(requests: readonly Request[]): Replicas {
       imbalance,
     };
   }
+  const last = percentile(sortedOf(active.slice(-Math.ceil(active.length / 10))), 0.5);
   if (
+    last === value &&
     counts.filter((count) => count === value).length >= STEADY_REPLICAS * counts.length &&
     counts.length >= 5 * processes.size
   )
@@ -61,7 +63,14 @@ export function replicasOf(requests: readonly Request[]): Replicas {
     value,
     basis: "assumed",
     detail: `${least === most ? most : `${least} to ${most}`} of ${processes.size} processes were active at a time`,
-    alternative: value < most ? most : value < processes.size ? processes.size : Math.min(least, value - 1),
+    alternative:
+      last !== value
+        ? last
+        : value < most
+          ? most
+          : value < processes.size
+            ? processes.size
+            : Math.min(least, value - 1),
   };
 }
 

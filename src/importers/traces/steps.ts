@@ -10,7 +10,7 @@ import {
 } from "../../base/index.ts";
 import { peakOverlap } from "./concurrency-limit.ts";
 import { fitDistribution } from "./distribution.ts";
-import { lastAttemptOf, sortedOf } from "./policies.ts";
+import { endsAtTimeout, lastAttemptOf, sortedOf } from "./policies.ts";
 import { leadEndOf } from "./queueing.ts";
 import type { Endpoint, Request, Service } from "./requests.ts";
 
@@ -133,9 +133,11 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
     timed,
   );
   const finished = orElse(
-    calm.filter(({ outcome }) => outcome !== "timeout"),
+    calm.filter((one) => !endsAtTimeout(one)),
     calm,
   );
+  const censored = calm.filter((one) => endsAtTimeout(one));
+  const caveats = censored.length > MAX_CENSORED * calm.length ? [CENSORED] : [];
   const tried = requests.filter(
     (one) =>
       (one.outage === undefined || calm === timed) &&
@@ -145,12 +147,11 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   const failed = tried.filter(({ hasFailed }) => hasFailed);
   const errorRate = failed.length === 0 ? undefined : toProbability(failed.length / tried.length);
   if (timed.every(({ calls }) => calls.length === 0)) {
-    const censored = finished === calm ? [] : calm.filter(({ outcome }) => outcome === "timeout");
-    const steps = leafSteps(finished, censored.map(workOf), errorRate);
+    const steps = leafSteps(finished, finished === calm ? [] : censored.map(workOf), errorRate);
     return {
       steps: steps.with(steps.length - 1, { ...steps.at(-1)!, ...context.held }),
       samples: finished.length,
-      caveats: [],
+      caveats,
     };
   }
   const complete = orElse(
@@ -169,8 +170,12 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
     const failsFirst = 2 * failed.filter(({ calls }) => calls.length === 0).length > failed.length;
     steps.splice(failsFirst ? 0 : steps.length, 0, { errorRate });
   }
-  return { steps, samples: samples.length, caveats: [...builder.caveats] };
+  return { steps, samples: samples.length, caveats: [...caveats, ...builder.caveats] };
 }
+
+/** If callers abandon a larger fraction of the requests, the longest service times are a guess. */
+const MAX_CENSORED = 0.05;
+const CENSORED = "timeouts hide the longest service times";
 
 function leafSteps(
   finished: readonly Request[],

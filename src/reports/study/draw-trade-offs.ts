@@ -12,7 +12,7 @@ const RATINGS: Readonly<Record<Rating, { tone: Tone; shape: string; label: strin
   worse: { tone: "retry", shape: "m-4-3h8l-4 7z", label: "Worse than the best", wash: 0.13 },
   missed: { tone: "fault", shape: "m-4-4l8 8m0-8l-8 8", label: "Requirement missed", wash: 0.3 },
   undecided: { tone: "blue", shape: "m0-4l4 4l-4 4l-4-4z", label: "Requirement undecided" },
-  unranked: { tone: "muted", shape: "m-3 0h6", label: "Not compared" },
+  unranked: { tone: "muted", shape: "m-3 0h6", label: "Not ranked" },
 };
 
 const LINE = 14;

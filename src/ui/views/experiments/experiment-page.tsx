@@ -114,7 +114,12 @@ function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): Re
         tabs={scenario === undefined ? [] : entry?.lesson === undefined ? tabs : ["lesson", ...tabs]}
         current="experiments"
         onSelect={(tab) => void openTab(tab)}
-        status={scenario && scenario.largeRun === undefined && <Verdict {...{ scenario, seed }} />}
+        // The verdict of the scenario as written would seem to be that of a study's candidates.
+        status={
+          scenario &&
+          kind !== "study" &&
+          scenario.largeRun === undefined && <Verdict {...{ scenario, seed }} />
+        }
       >
         <OutlineButton onClick={() => setIsSharing(true)}>Share</OutlineButton>
       </WorkspaceBar>

@@ -1,4 +1,4 @@
-/** Imports recordings of a stall in which the caller protects the stalled service. */
+/** Imports recordings in which timeouts, protections or changes hide a part of the system. */
 import { expect, it } from "vitest";
 import { call, imported, importedSpans, toOtlp, traces, type Span } from "./recording.ts";
 
@@ -54,4 +54,46 @@ it("does not mistake the files of two replicas for a clock step", async () => {
   const [one, other] = [1, 2].map((seed) => toOtlp(traces(600, 10, served, seed)));
   const { notes } = await imported([one!, other!.replaceAll('"traceId":"t', '"traceId":"u')]);
   expect(notes).not.toContain("set back");
+});
+
+it.each([
+  ["last until the work ends", Infinity, "measured"],
+  ["end when the caller hangs up", 150, "assumed"],
+])("finds the mean of service times beyond a timeout if spans %s", async (_, maxMs, basis) => {
+  const { at, text } = await importedSpans(
+    traces(4_000, 20, (t, __, random) => {
+      const work = -100 * Math.log(random());
+      const server = { service: "db", name: "get", from: t + 1, to: t + 1 + Math.min(work, maxMs) };
+      const client = work > 148 ? { to: t + 150, error: "timeout" } : {};
+      return request(t, t + Math.min(work + 3, 151), [call("web", server, client)]);
+    }),
+  );
+  const [, meanMs] = /^exponential\((.*)ms\)$/.exec(at("services.db.endpoints.get.serviceTime") as string)!;
+  expect(Number(meanMs) / 100).toBeCloseTo(1, 1);
+  expect(text).toMatch(new RegExp(`get: .* # ${basis}`));
+});
+
+it("scales each endpoint's goodput by the sampling rate of its own traces", async () => {
+  const { system } = await importedSpans(
+    traces(2_000, 20, (t, index) =>
+      index % 2 === 0
+        ? served(t)
+        : { ...request(t, t + 5, []), name: "ping", attributes: { "w3c.tracestate": "ot=th:e" } },
+    ),
+  );
+  const goodputs = Object.fromEntries(system.latencies.map(({ endpoint, goodput }) => [endpoint, goodput]));
+  expect([goodputs["get"]! / 10, goodputs["ping"]! / 80]).toEqual([
+    expect.closeTo(1, 1),
+    expect.closeTo(1, 1),
+  ]);
+});
+
+it("does not measure replicas that are gone at the end of the recording", async () => {
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) => ({
+      ...request(t, t + 5, []),
+      instance: index < 900 ? `${index % 2}` : "0",
+    })),
+  );
+  expect(text).toMatch(/replicas: \d # assumed/);
 });
