@@ -85,6 +85,7 @@ export {
   type TimedRecovery,
 } from "./recovery/incidents.ts";
 export { findLongTails, hasSlowOutliers, isBaselineCensored } from "./recovery/long-tail.ts";
+export { estimateOmission } from "./coordinated-omission.ts";
 export { REQUEST_BIN_US, type RequestLog, type RequestSeries } from "./request-log.ts";
 export { mergeSeries, inFlightAt, sumBins, truncateSeries, type RequestTotals } from "./request-queries.ts";
 export { isSuccess, RunMetrics, type TallyScope, type Tally } from "./run-metrics.ts";

@@ -233,11 +233,13 @@ run: { until: 10s }`;
 
   it.each([
     ["faults: [{ at: 2s, pause: s1, for: 3s }]", "unknown"],
+    ["faults: [{ at: 1s, pause: s1, for: 250ms, every: 1s }]", "unknown"],
+    ["faults: [{ at: 2s, pause: s1, for: 200ms }]", "met"],
     ["", "met"],
   ])("do not hide a stall from a percentile (%s)", async (faults, status) => {
     const result = await run(
       "\n  seeds: 3\n  require: metric(latency p95 to 10s) < 50ms",
-      `${system.replace("timeout: 1s", "timeout: 10s")}\n${faults}`,
+      `${system.replace("timeout: 1s", "timeout: 10s").replace("100ms", "5ms").replace("count: 10", "count: 2")}\n${faults}`,
     );
     expect(column(result)[0]!.status).toBe(status);
   });

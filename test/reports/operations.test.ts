@@ -504,6 +504,14 @@ run: { until: 20s }`;
     );
   });
 
+  it("does not confirm an SLO for closed-loop clients that wait half of the time", async () => {
+    const yaml = small(
+      "api: { serviceTime: 2ms, pauses: { interval: 200ms, duration: 100ms } }",
+      "users: { calls: api, thinkTime: 1ms, policy: {}, slo: { target: 90%, latency: 50ms } }",
+    );
+    expect(await textOf("slo", yaml)).toMatch(/that waiting clients did not send per run: undecided/);
+  });
+
   it("confirms an SLO below a rate limit", async () => {
     expect(await textOf("slo", limited(72_000))).toContain("meets its objective.");
   });

@@ -252,8 +252,9 @@ function measure(
     };
   });
   const skipped = findSkippedFaults(scenario, seed, cluster).find(({ isPartial }) => !isPartial);
+  const hasEnded = !hasLoad(scenario) || hasLoadEnded(cluster, untilUs - 1);
   const growingBacklog =
-    claims.length === 0
+    claims.length === 0 || hasEnded
       ? findGrowingBacklog(cluster)
       : report.claims.find((claim) => claim.growingBacklog !== undefined)?.growingBacklog;
   const repairUs = repairTimeUs(scenario);
@@ -270,7 +271,7 @@ function measure(
     ...(growingBacklog !== undefined && { growingBacklog }),
     requests: addRequests(undefined, report),
     degraded: sum(Array.from(outcomesByOperation(cluster).values(), ({ degraded }) => degraded)),
-    ...((!hasLoad(scenario) || hasLoadEnded(cluster, untilUs - 1)) && { hasLoadEnded: true }),
+    ...(hasEnded && { hasLoadEnded: true }),
     ...(repairUs > 0 && { repairUs }),
   };
 }

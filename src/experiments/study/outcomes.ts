@@ -31,7 +31,7 @@ export interface Outcome {
   readonly worst: number;
   /** Set for a requirement. */
   readonly status?: RequirementStatus | undefined;
-  /** Why the status is unknown, or why the estimate is missing or infinite. */
+  /** Why the status is unknown, or why the estimate is missing, infinite or only a bound. */
   readonly reason?: string | undefined;
   /** Whether a requirement is met, but a run is beyond its limit or close to it. */
   readonly isClose: boolean;
@@ -183,7 +183,7 @@ function measureOutcome(criterion: Criterion, all: Runs, index: number, confiden
         : tooFewFor(metric, confidence, Math.round(requests / runs.length)),
     worst,
     reason: observations.find(
-      ({ value, bounds, note }) => !Number.isFinite(bounds?.[1] ?? value) && note !== undefined,
+      ({ value, bounds, note }) => (bounds !== undefined || !Number.isFinite(value)) && note !== undefined,
     )?.note,
     isClose: false,
   };

@@ -338,9 +338,9 @@ function attainmentOf(
   verdict: GroupSlo["verdict"];
 } {
   const { target } = runs[0]!;
-  const [good, bad, undecided] = (["good", "bad", "undecided"] as const).map((key) =>
+  const [good, bad, undecided, omitted] = (["good", "bad", "undecided", "omitted"] as const).map((key) =>
     sum(runs.map((one) => one[key])),
-  ) as [number, number, number];
+  ) as [number, number, number, number];
   const estimate = meanOf(
     runs.map((one) => 1 - badFractionOf(one)),
     1,
@@ -356,17 +356,21 @@ function attainmentOf(
     good + bad === 0
       ? "No request completed"
       : formatEstimate({ value, low, high }, (one) => formatAvailability(one, decimals));
+  const missing = [
+    ...(undecided > 0 ? [pluralize(Math.ceil(undecided / runs.length), "overdue request")] : []),
+    ...(omitted >= runs.length
+      ? [`about ${pluralize(Math.round(omitted / runs.length), "request")} that waiting clients did not send`]
+      : []),
+  ];
   const isMet =
     tooShort === undefined &&
     low >= target - 1e-9 &&
+    good >= (target - 1e-9) * (good + bad + omitted) &&
     good > 0 &&
     runs.every((one) => one.undecided === 0 || one.verdict === "met");
   return {
     estimate: { value, low, high },
-    text:
-      undecided > 0
-        ? `${text}, without ${pluralize(Math.ceil(undecided / runs.length), "overdue request")} per run`
-        : text,
+    text: missing.length === 0 ? text : `${text}, without ${missing.join(" and ")} per run`,
     verdict: high < target - 1e-9 && isMetLater !== true ? "missed" : isMet ? "met" : "undecided",
   };
 }
@@ -379,7 +383,8 @@ function formatAttainment(runs: readonly GroupSlo[], group?: Group): string {
 
 /** Returns the part of the budget that a whole month at the attainment of normal operation would use. */
 function formatSteadyUse({ normal: runs, tooShort }: Group): string {
-  if (tooShort !== undefined || runs.some(({ verdict }) => verdict === "undecided")) return "unknown";
+  if (tooShort !== undefined || runs.some(({ verdict, omitted }) => verdict === "undecided" || omitted >= 1))
+    return "unknown";
   const { value, low = value, high = value } = attainmentOf(runs).estimate;
   return formatEstimate({ value, low: high, high: low }, (good) =>
     percent((1 - good) / (1 - runs[0]!.target)),

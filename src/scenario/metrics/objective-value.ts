@@ -1,8 +1,8 @@
-import { pluralize, countLeading, formatDuration, percentile, sum, valueAt } from "../../base/index.ts";
+import { pluralize, countLeading, formatDuration, sum, valueAt } from "../../base/index.ts";
 import { stepAt, type Node } from "../../runtime/index.ts";
 import {
+  estimateOmission,
   inFlightAt,
-  mergeSeries,
   REQUEST_BIN_US,
   sumBins,
   type ClientGroupEvidence,
@@ -452,12 +452,9 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
   };
 }
 
-/** A successful request blocks its client if it takes this many times the typical latency. */
-const BLOCKING_LATENCY = 10;
-
 /**
  * Returns the value that a latency or availability would have if closed-loop clients had kept sending while they
- * waited for failed or stalled requests, and those further requests had done as badly (coordinated omission; Tene 2013).
+ * waited for failed or stalled requests, and those further requests had done as badly.
  * Returns undefined if that makes no difference. For clients that wait without end, see `countUnsent`.
  */
 function findOmission(
@@ -475,44 +472,24 @@ function findOmission(
   const inScope = new Set(
     run.cluster.nodes.filter((node) => of?.includes(node.name) !== false).map(({ spec }) => spec.group ?? ""),
   );
-  const afterUs = (us: number): number => Math.max(0, toUs - Math.max(fromUs, us));
-  let omitted = 0;
-  for (const group of followUp(run, request).groups) {
-    if (group.closedLoopClients === 0 || !inScope.has(group.name)) continue;
-    const { byStart, byEnd } = mergeSeries([...group.operations.values()]);
-    const meansUs = byStart.latencyUs.flatMap((us, row) => (us > 0 ? us / byStart.succeeded[row]! : []));
-    const usualUs = Math.max(
-      REQUEST_BIN_US,
-      percentile(
-        meansUs.sort((a, b) => a - b),
-        0.5,
-      ) || 0,
-    );
-    // The time in failed requests is the sum of their ends less that of their starts, within the time span.
-    const failedAfter = (delayUs: number): number =>
-      sum(byStart.timesUs.map((us, row) => byStart.failed[row]! * afterUs(us + delayUs))) -
-      sum(byEnd.timesUs.map((us, row) => byEnd.failed[row]! * afterUs(us)));
-    // Failures block nothing if they take no longer than other requests.
-    const failedUs = failedAfter(usualUs) > 0 ? failedAfter(0) : 0;
-    const stalledUs = byStart.timesUs.map((us, row) => {
-      const count = byStart.succeeded[row]!;
-      const latencyUs = byStart.latencyUs[row]! / count;
-      return latencyUs > BLOCKING_LATENCY * usualUs ? count * (afterUs(us) - afterUs(us + latencyUs)) : 0;
-    });
-    const blockedUs = (countsFailures ? failedUs : 0) + (isLatency ? sum(stalledUs) : 0);
-    const activeUs = Math.max(REQUEST_BIN_US, group.closedLoopClients * (toUs - fromUs) - blockedUs);
-    // The metric can cover only some of the group's requests, such as those for one endpoint.
-    omitted += Math.round(
-      (Math.min(requests, sumBins(byStart, fromUs, toUs).requests) * blockedUs) / activeUs,
-    );
-  }
+  const omissions = followUp(run, request).groups.flatMap(
+    (group) => (inScope.has(group.name) && estimateOmission(group, fromUs, toUs)) || [],
+  );
+  // The metric can cover only some of a group's requests, such as those for one endpoint.
+  const countOf = (key: "whileFailing" | "whileStalled"): number =>
+    Math.round(sum(omissions.map((one) => Math.min(requests, one.sent) * one[key])));
+  const failing = countsFailures ? countOf("whileFailing") : 0;
+  const omitted = failing + (isLatency ? countOf("whileStalled") : 0);
   if (omitted === 0) return undefined;
   const note = `closed-loop clients did not send about ${pluralize(omitted, "request")} while they waited. Give them a \`rate\``;
-  if (isLatency)
-    return exceedsUnserved(LATENCY.exec(name)?.[2] ?? "mean", covered, omitted)
-      ? { worst: Infinity, note }
-      : undefined;
-  const sent = requests / (requests + omitted);
+  if (isLatency) {
+    const exceeds = (count: number): boolean =>
+      exceedsUnserved(LATENCY.exec(name)?.[2] ?? "mean", covered, count);
+    const longestMs = Math.max(...omissions.map(({ longestUs }) => longestUs)) / 1000;
+    return exceeds(omitted) ? { worst: exceeds(failing) ? Infinity : longestMs, note } : undefined;
+  }
+  // The rate of the omitted requests is measured from those that were sent, so the bound allows two standard errors.
+  const sent = requests / (requests + omitted * (1 + 2 / Math.sqrt(requests)));
   return { worst: name === AVAILABILITY ? value * sent : 1 - (1 - value) * sent, note };
 }
 

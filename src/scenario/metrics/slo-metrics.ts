@@ -4,6 +4,7 @@ import {
   ResponseCountSeries,
   BURN_ALERTS,
   countInFlight,
+  estimateOmission,
   findAlertFirings,
   findEarlierOutage,
   isCensored,
@@ -135,6 +136,8 @@ export interface GroupSlo extends Attainment {
   readonly isConfigured: boolean;
   /** The rate that the group is assumed to have had before the run, per second. */
   readonly priorRate: number;
+  /** An estimate of the requests that closed-loop clients did not send while they waited for bad ones. */
+  readonly omitted: number;
   /** The fraction of a month's error budget that the bad requests have used. */
   readonly budgetUsed: number;
   /** The cumulative numbers of good and bad requests that had completed at each of the requested times. */
@@ -144,8 +147,11 @@ export interface GroupSlo extends Attainment {
 /** Measures each client group that has sent requests in a finished run, which must have taken samples. */
 export function measureSlos(cluster: Cluster, timesUs: readonly number[]): GroupSlo[] {
   const view = { cluster, fromUs: 0, untilUs: cluster.spec.untilUs, notes: [], operations: [] };
+  const evidence = new Map(clientGroups(cluster, Infinity).map((one) => [one.name, one]));
   return groupsOf(cluster).map((group) => {
     const counts = completionsOf(cluster, group);
+    const own = evidence.get(group.nodes[0]!.spec.group ?? "");
+    const omission = own && estimateOmission(own, 0, view.untilUs, group.latencyUs);
     const { covered, failed } = countDecided(group, view);
     return {
       ...attainmentOf(group, view),
@@ -154,6 +160,7 @@ export function measureSlos(cluster: Cluster, timesUs: readonly number[]): Group
       latencyUs: group.latencyUs === Infinity ? undefined : group.latencyUs,
       isConfigured: group.nodes.some(hasSlo),
       priorRate: priorRateAt(cluster, group, Infinity) * 1e6,
+      omitted: omission === undefined ? 0 : omission.sent * (omission.whileFailing + omission.whileStalled),
       budgetUsed: failed + group.slow === 0 ? 0 : errorBudgetAt(1 - failed / covered, group, view, covered),
       completed: timesUs.map((timeUs) => {
         const row = countLeading(counts.timesUs.length, (at) => counts.timesUs[at]! <= timeUs) - 1;
