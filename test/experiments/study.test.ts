@@ -187,7 +187,7 @@ describe("cost", () => {
   );
 });
 
-it("finds that one attempt fewer misses a requirement", async () => {
+it("reports a missed requirement if maxAttempts is reduced by one", async () => {
   const system = QUEUE.replace("5ms)", "1ms), errorRate: 2%").replace(
     "policy: {}",
     "policy: { retry: { maxAttempts: 2 } }",
@@ -669,7 +669,7 @@ describe("short runs", () => {
     expect(column(result)[0]!.status).toBe(status);
   });
 
-  it("still miss a requirement that an incident breaks, although a long run dilutes it", async () => {
+  it("report a missed requirement even if a long run averages out the incident", async () => {
     const system = systemOf(
       DB,
       "calls: db, policy: { timeout: 100ms }",

@@ -189,7 +189,7 @@ function measure(
     : undefined;
   const { invoke, inFlight } = report.operations;
   const whyShort = (request: Objective["request"]): string | undefined => {
-    // A metric with its own end asks about that part of the run, not about the long term.
+    // A metric with an explicit end time is not about the long term.
     if (!isLong || request.toUs !== undefined || findMetric(request.name)!.readsRecovery) return undefined;
     if (!findMetric(request.name)!.needsPrices) return ofRequests;
     return FIXED_COSTS.includes(request.name)

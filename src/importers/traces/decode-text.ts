@@ -1,6 +1,6 @@
 /**
  * Decodes a file that may be gzipped. `DecompressionStream` cannot do this: browsers reject a file with several members,
- * and discard the pending output at an error.
+ * and discard the pending output at an error. fflate does not verify checksums.
  */
 import {
   Z_BUF_ERROR,

@@ -9,6 +9,7 @@ import {
   isRecord,
   ok,
   parseDuration,
+  sum,
   type InputError,
   type Result,
 } from "../../base/index.ts";
@@ -97,10 +98,15 @@ class ManifestMerger {
   readonly #model: Model;
   /** The services by their names, with and without a namespace, in lower case and without punctuation. */
   readonly #services = new Map<string, ImportedService[]>();
-  /** The service and the main container of each workload, by its name. */
-  readonly #workloads = new Map<string, { service: ImportedService; container: Record<string, unknown> }>();
+  /** By the name of each workload, its service, its main container, and whether the service has no other. */
+  readonly #workloads = new Map<
+    string,
+    { service: ImportedService; container: Record<string, unknown>; isOnly: boolean }
+  >();
   /** The names of the workloads that have an autoscaler. */
   readonly #autoscaled = new Set<unknown>();
+  /** The replicas that the manifests state. They are applied last, because that divides the limits among them. */
+  readonly #replicas = new Map<ImportedService, { count: number; source: string }>();
   readonly #ignored = new Map<string, string[]>();
   readonly #notes: string[] = [];
 
@@ -125,6 +131,7 @@ class ManifestMerger {
       if (manifest.kind === "HorizontalPodAutoscaler") this.#applyAutoscaler(manifest);
       else if (manifest.kind === "VirtualService") this.#applyRoutes(manifest);
       else if (!WORKLOADS.has(manifest.kind)) this.#ignore("their kinds are not read", manifest);
+    for (const [service, { count, source }] of this.#replicas) this.#setReplicas(service, count, source);
     return [
       ...this.#notes,
       ...Array.from(
@@ -230,11 +237,11 @@ class ManifestMerger {
       if (replicas === 0) this.#ignore("a traced service must have a replica", first, "replicas: 0");
       else if (service.hasInstances && this.#autoscaled.has(first.name))
         this.#ignore("the traces show how many the autoscaler kept", first, "the replicas");
-      else this.#setReplicas(service, replicas, source);
+      else this.#replicas.set(service, { count: replicas, source });
     }
     for (const manifest of workloads) {
       const container = this.#mainContainerOf(service, manifest);
-      this.#workloads.set(manifest.name, { service, container });
+      this.#workloads.set(manifest.name, { service, container, isOnly: workloads.length === 1 });
       if (valueAtPath(container, ["resources", "limits"]) !== undefined)
         this.#ignore("traces do not show CPU time or memory use", manifest, "the resource limits");
       for (const key of PROBES) {
@@ -262,7 +269,7 @@ class ManifestMerger {
     const divided = ({ value }: Finding): Finding => ({
       value: share(value),
       basis: "assumed",
-      detail: `the traces show one process with ${value as number}, which is divided among the replicas and rounded up, to ${share(value) * replicas} in total`,
+      detail: `the traces show a total limit of ${value as number}, which is divided among the replicas and rounded up, to ${share(value) * replicas} in total`,
       alternative: value,
     });
     for (const [name, size] of pools ?? []) pools!.set(name, divided(size as Finding));
@@ -287,6 +294,7 @@ class ManifestMerger {
     const workload = this.#workloads.get(textOf(asRecord(scaleTargetRef)["name"]));
     if (workload === undefined)
       return this.#ignore("their workloads are not among the manifests and the traces", manifest);
+    if (!workload.isOnly) return this.#ignore("they scale only one version of a service", manifest);
     const cpu = listOf(metrics).find((metric) => valueAtPath(metric, ["resource", "name"]) === "cpu");
     const percent = countOf(
       metrics === undefined
@@ -299,9 +307,12 @@ class ManifestMerger {
     if (max < min) return this.#ignore("maxReplicas is missing or below minReplicas", manifest);
     const settings = this.#settingsOf(workload.service);
     const source = `HorizontalPodAutoscaler ${manifest.name}`;
-    const replicas = (findingOf(settings, "replicas")?.value as number | undefined) ?? 1;
+    const replicas =
+      this.#replicas.get(workload.service)?.count ??
+      (findingOf(settings, "replicas")?.value as number | undefined) ??
+      1;
     if (replicas < min || replicas > max)
-      this.#setReplicas(workload.service, Math.min(max, Math.max(min, replicas)), source);
+      this.#replicas.set(workload.service, { count: Math.min(max, Math.max(min, replicas)), source });
     if (!percent || cpuRequest === undefined)
       return this.#ignore(ONLY_CPU, manifest, "the metrics and maxReplicas");
     if (listOf(metrics).length > 1) this.#ignore(ONLY_CPU, manifest, "the other metrics");
@@ -359,7 +370,7 @@ class ManifestMerger {
       }
   }
 
-  /** A route replaces what is assumed or a lower bound. What the traces measured stays, because it may be the application's own. */
+  /** A route replaces what is assumed or a lower bound. Keeps measured values, because the application may set them itself. */
   #mergePolicy(caller: string, { name }: ImportedService, route: Findings, manifest: Manifest): void {
     const group = sectionOf(this.#model.settings, "clients").get(caller) as Findings | undefined;
     const [owner, key] =
@@ -462,10 +473,14 @@ function policyOfRoute(
 ): Findings {
   const { attempts, perTryTimeout, retryOn, backoff } = asRecord(retries);
   const durationOf = (key: string, value: unknown): string | undefined => {
-    const parsed = parseDuration(textOf(value).replace(/(?<=\d)m$/, "min"));
-    if (value !== undefined && !parsed.ok) ignore(`\`${key}\``);
+    // A duration can have several units, as in `1m30s`.
+    const parts = textOf(value)
+      .split(/(?<=[a-z])(?=\d)/)
+      .map((part) => parseDuration(part));
+    const us = sum(parts.map((part) => (part.ok ? part.value : NaN)));
+    if (value !== undefined && Number.isNaN(us)) ignore(`\`${key}\``);
     // A timeout of 0 disables it.
-    return parsed.ok && parsed.value > 0 ? formatDuration(parsed.value) : undefined;
+    return us > 0 ? formatDuration(us) : undefined;
   };
   const policy: Findings = new Map();
   const [deadline, perTry] = [durationOf("timeout", timeout), durationOf("perTryTimeout", perTryTimeout)];

@@ -225,7 +225,7 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
       ? `The runs ${projection.plan.removed.length > 0 ? "do not" : "are too short to"} decide whether the SLO of ${names} holds.`
       : `${holds} up to at least ${formatLoad(low, low, projection.plan)}.`;
   }
-  // For a seed that meets the SLO throughout, the saturation is the end of the service that the SLO describes.
+  // If a seed never misses the SLO, its saturation load is the limit.
   const slo = unionOf(
     searches.map((one) => ({ ...one.slo, high: Math.min(one.slo.high, one.saturation.high) })),
   );

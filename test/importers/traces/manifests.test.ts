@@ -21,6 +21,12 @@ kind: VirtualService
 metadata: { name: reviews }
 spec: { hosts: [reviews], http: [${http}] }
 `;
+const autoscalerOf = (name: string, min: number, max: number): string => `apiVersion: autoscaling/v1
+kind: HorizontalPodAutoscaler
+metadata: { name: ${name} }
+spec: { scaleTargetRef: { name: ${name} }, minReplicas: ${min}, maxReplicas: ${max} }
+---
+`;
 const TO_REVIEWS = "route: [{ destination: { host: reviews.shop.svc.cluster.local } }]";
 const POLICY = "services.web.policies.reviews-shop";
 
@@ -80,6 +86,10 @@ describe("a Deployment", () => {
     });
     const { text } = await imported([toOtlp(busy), deployment("reviews", "replicas: 2")]);
     expect(text).toContain("concurrency: 2 # assumed");
+    const three = deployment("reviews", "replicas: 3");
+    expect((await imported([toOtlp(busy), three])).at("services.reviews-shop.concurrency")).toBe(2);
+    const scaled = await imported([toOtlp(busy), three + autoscalerOf("reviews", 5, 9)]);
+    expect(scaled.at("services.reviews-shop")).toMatchObject({ replicas: 5, concurrency: 1 });
   });
 });
 
@@ -103,6 +113,18 @@ describe("a HorizontalPodAutoscaler", () => {
         behavior: { scaleUp: { policies: [{ type: "replicas", value: 1, period: "60s" }] } },
       },
     });
+  });
+
+  it("has a target of 80% by default", async () => {
+    const { at } = await imported([CALM, workload + autoscalerOf("reviews", 1, 3)]);
+    expect(at("services.reviews-shop.autoscale.target")).toBe("80%");
+  });
+
+  it("of a canary does not limit the whole service", async () => {
+    const versions = deployment("reviews-v1", "replicas: 8") + deployment("reviews-v2", "replicas: 1");
+    const { at, notes } = await imported([CALM, versions + autoscalerOf("reviews-v2", 1, 2)]);
+    expect(at("services.reviews-shop.replicas")).toBe(9);
+    expect(notes).toContain("they scale only one version of a service");
   });
 
   it("is listed as ignored if it scales on memory", async () => {
@@ -161,9 +183,9 @@ describe("a VirtualService", () => {
   });
 
   it("uses a route whose prefix matches every request, and not the one after it", async () => {
-    const first = `{ match: [{ uri: { prefix: / } }], timeout: 5s, ${TO_REVIEWS} }`;
+    const first = `{ match: [{ uri: { prefix: / } }], timeout: 1m30s, ${TO_REVIEWS} }`;
     const { at, notes } = await imported([CALM, routes(`${first}, { timeout: 1s, ${TO_REVIEWS} }`)]);
-    expect(at(`${POLICY}.deadline`)).toBe("5s");
+    expect(at(`${POLICY}.deadline`)).toBe("90s");
     expect(notes).toContain("the later routes of VirtualService reviews");
   });
 });
