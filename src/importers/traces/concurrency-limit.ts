@@ -207,6 +207,9 @@ function hasHiddenWaits(
   const held = createMoments();
   for (const [replica, { arrivalsUs, endsUs, elapsedUs, classes }] of replicas.entries()) {
     const inFlight = overlapsOf(arrivalsUs, endsUs, toleranceUs);
+    // A file lists simultaneous arrivals in the order of their ends, which must not count as an effect of the load.
+    for (let at = 1; at < inFlight.length; at++)
+      if (arrivalsUs[at] === arrivalsUs[at - 1]) inFlight[at] = inFlight[at - 1]!;
     for (let at = 0; at < classes.length; at += stride) {
       if (Number.isNaN(elapsedUs[at])) continue;
       const waitUs = waitsUs?.[replica]![at] ?? 0;
@@ -454,7 +457,8 @@ function fitSteadyLimit(replicas: readonly Visits[], peak: number, toleranceUs: 
     return fitLimit(parts, peak, false, toleranceUs);
   });
   const least = Math.max(0, ...periods.map(({ atLeast, isExact }) => (isExact ? atLeast : 0)));
-  if (least <= whole.atLeast) return whole;
+  const isLowered = periods.at(-1)!.isExact && periods.at(-1)!.atLeast < whole.atLeast;
+  if (least <= whole.atLeast) return isLowered ? { ...whole, isExact: false, hasContention: true } : whole;
   const raised = fitLimit(replicas, peak, false, toleranceUs, least);
   return { ...raised, isExact: false, hasContention: true };
 }

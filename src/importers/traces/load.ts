@@ -9,7 +9,7 @@ import {
   sum,
 } from "../../base/index.ts";
 import { overlapsOf } from "./concurrency-limit.ts";
-import { sortedOf } from "./policies.ts";
+import { attemptsOf, sortedOf } from "./policies.ts";
 import { endpointsOf, type CallGraph, type Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
 
@@ -64,7 +64,7 @@ export function inferLoad(
         isDamaged || requests.filter(({ source }) => source === "lost").length > MAX_LOST * requests.length,
     ),
   );
-  const entries = endpoints
+  const arrivals = endpoints
     .flatMap(({ requests }) => {
       const own = requests.filter(({ caller }) => caller === undefined);
       const isOutside =
@@ -73,6 +73,12 @@ export function inferLoad(
       return isOutside ? own : own.filter(({ isOrphan }) => !isOrphan);
     })
     .sort((a, b) => a.startUs - b.startUs);
+  const stretched = removeStretched(splitAtGaps(arrivals));
+  if (stretched.size > 0)
+    notes.push(
+      `Left out ${pluralize(stretched.size, "successful request")} that span a gap in the traces. The cause can be a clock that was set forward, or a pause.`,
+    );
+  const entries = stretched.size === 0 ? arrivals : arrivals.filter((entry) => !stretched.has(entry));
   const recordings = splitAtGaps(entries);
   const scoreOf = (some: readonly Request[]): number =>
     some.filter(({ outage }) => outage === undefined).length;
@@ -174,6 +180,33 @@ function closedLoopUsersOf(entries: readonly Request[], toleranceUs: number): nu
   return most > 0 && 2 * counts.filter((count) => count === most).length > entries.length
     ? most + 1
     : undefined;
+}
+
+/** A request that lasts this many times the median of its endpoint is not merely slow. */
+const MIN_STRETCH = 10;
+
+/** Removes the successful requests that last from one recording into the next, with their calls, and returns them. */
+function removeStretched(recordings: readonly (readonly Request[])[]): Set<Request> {
+  const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
+  const spanning = recordings.slice(0, -1).flatMap((entries, at) => {
+    const middleUs = (entries.at(-1)!.startUs + recordings[at + 1]![0]!.startUs) / 2;
+    return entries.filter(
+      ({ endUs, hasFailed, outage }) => endUs > middleUs && !hasFailed && outage === undefined,
+    );
+  });
+  const roots = Array.from(Map.groupBy(spanning, ({ endpoint }) => endpoint)).flatMap(
+    ([{ requests }, own]) => {
+      const medianUs = percentile(sortedOf(requests.map(durationOf)), 0.5);
+      return own.filter((one) => durationOf(one) > MIN_STRETCH * medianUs);
+    },
+  );
+  const removed = new Set(roots);
+  for (const { calls } of removed) for (const call of calls.flatMap(attemptsOf)) removed.add(call);
+  for (const endpoint of new Set(Array.from(removed, (one) => one.endpoint))) {
+    const others = endpoint.requests.filter((one) => !removed.has(one));
+    if (others.length > 0) endpoint.requests = others;
+  }
+  return new Set(roots);
 }
 
 const gapsOf = (entries: readonly Request[]): number[] =>

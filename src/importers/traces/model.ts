@@ -9,6 +9,7 @@ import {
   pluralize,
   sum,
 } from "../../base/index.ts";
+import { findChanges } from "./changes.ts";
 import { isRead } from "./conventions.ts";
 import { formatMeasured } from "./distribution.ts";
 import { inferLoad, type Coverage, type Load } from "./load.ts";
@@ -96,6 +97,10 @@ const LOCK = "entry-lock";
 /** The name of the pool that stands for slots that are released before the response. */
 const WORKERS = "workers";
 const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
+const CHANGED_WORK =
+  "its service time or its limit changes during the recording, and the scenario has an average";
+const CHANGED_ERRORS =
+  "its error rate changes during the recording, as in a partial outage, and the scenario has the average";
 const TRANSACTION =
   "the scenario releases a connection between calls, so its capacity is too high if a transaction holds it";
 const BYPASS = "its requests wait for a slot only in the scenario";
@@ -452,7 +457,23 @@ class ModelBuilder {
           : replicas,
       );
     const transactional = endpointsOf([service]).filter((one) => this.#mayHoldConnection(one));
-    const found = this.#concurrencyOf(service, limit);
+    const changes = new Map(
+      endpointsOf([service]).map((one) => [
+        one,
+        findChanges(one, this.#load, this.#waits, this.#graph.toleranceUs),
+      ]),
+    );
+    const fitted = this.#concurrencyOf(service, limit);
+    // The waits behind a lowered limit look like longer work.
+    const found: Finding =
+      fitted.basis === "measured" && [...changes.values()].some(({ work }) => work)
+        ? {
+            value: fitted.value,
+            basis: "assumed",
+            detail: "it fits a part of the recording, and may have changed",
+            alternative: Math.ceil((fitted.value as number) / 2),
+          }
+        : fitted;
     const isPoolSize = Array.from(this.#pools.get(service)?.values() ?? []).some(
       (pool) => pool.limit.atLeast === found.value,
     );
@@ -573,6 +594,8 @@ class ModelBuilder {
       const value = readOnly === undefined ? (single ?? body) : { readOnly, ...(single ?? { steps: body }) };
       const noted = [
         ...(hasRisingErrors ? [RISING_ERRORS] : []),
+        ...(changes.get(endpoint)!.work ? [CHANGED_WORK] : []),
+        ...(changes.get(endpoint)!.errors && !hasRisingErrors ? [CHANGED_ERRORS] : []),
         ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),

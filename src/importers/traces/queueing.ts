@@ -255,7 +255,7 @@ function joinParts(parts: readonly Part[]): ServerLimit {
 }
 
 /** Returns the time before a request's first call, or NaN if it includes the wait for a connection. */
-const leadOf = (request: Request, { delayed }: CallWaits): number =>
+export const leadOf = (request: Request, { delayed }: CallWaits): number =>
   delayed.has(request.calls[0]!) ? NaN : leadEndOf(request) - request.startUs;
 
 /** The fraction by which an early release can exceed the work around a request's calls. */

@@ -1,6 +1,6 @@
 /** Imports recordings in which timeouts, protections or changes hide a part of the system. */
 import { expect, it } from "vitest";
-import { call, imported, importedSpans, toOtlp, traces, type Span } from "./recording.ts";
+import { call, imported, importedSpans, slots, toOtlp, traces, type Span } from "./recording.ts";
 
 const request = (from: number, to: number, children: readonly Span[], error?: string): Span => ({
   service: "web",
@@ -96,4 +96,44 @@ it("does not measure replicas that are gone at the end of the recording", async 
     })),
   );
   expect(text).toMatch(/replicas: \d # assumed/);
+});
+
+it("leaves out the requests that a forward clock step stretches", async () => {
+  const stepped = (t: number): number => (t < 30_000 ? t : t + 60_000);
+  const { at, notes } = await importedSpans(
+    traces(3_000, 60, (t) => request(stepped(t), stepped(t + 100), [])),
+  );
+  expect(at("services.web.endpoints.home.serviceTime")).toBe("100ms");
+  expect(notes).toContain("a clock that was set forward");
+});
+
+it("does not measure the error rate of a partial outage as a steady one", async () => {
+  const { text } = await importedSpans(
+    traces(3_000, 30, (t, _, random) =>
+      request(t, t + 10, [], t > 50_000 && t < 80_000 && random() < 0.3 ? "failed" : undefined),
+    ),
+  );
+  expect(text).toMatch(/home: .*# assumed: .*its error rate changes/);
+});
+
+it("does not measure a limit that is lowered late in the recording", async () => {
+  const [before, after] = [slots(8), slots(4)];
+  const { text } = await importedSpans(
+    traces(7_500, 65, (time, _, random) => {
+      const [t, work] = [time < 100_000 ? time : 100_000 + 2 * (time - 100_000), 70 + 60 * random()];
+      return request(t, (t < 100_000 ? before : after)(t, work) + work, []);
+    }),
+  );
+  expect(text).toMatch(/concurrency: \d+ # assumed/);
+});
+
+it("finds no contention among simultaneous calls that a file lists in the order of their ends", async () => {
+  const { notes } = await importedSpans(
+    traces(400, 2, (t, _, random) => {
+      const ends = [0, 1, 2].map(() => t + 35 + 30 * random()).sort((a, b) => a - b);
+      const calls = ends.map((to) => call("web", { service: "db", name: "get", from: t + 1, to }));
+      return request(t, ends[2]! + 2, calls);
+    }),
+  );
+  expect(notes).toBe("");
 });
