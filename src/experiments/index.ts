@@ -104,4 +104,4 @@ export { assumptionJobs } from "./runner/jobs.ts";
 export type { GrowthPlan, LoadBounds, LoadLimits, ResourceLimit } from "./operations/growth.ts";
 export type { IsolatedFailure, FailureStudy, Responses } from "./operations/runbook.ts";
 export type { Symptom } from "./operations/symptoms.ts";
-export type { SloRun } from "./operations/slo.ts";
+export type { SloJob, SloRun } from "./operations/slo.ts";

@@ -696,6 +696,16 @@ describe("short runs", () => {
     expect(result.candidates[1]!.dominatedBy).toEqual([]);
   });
 
+  it.each([
+    [1.4, "mean", "unknown"],
+    [1.4, "p50", "met"],
+    [3, "mean", "met"],
+  ])("with a Pareto shape of %d give a limit on the %s latency as %s", async (shape, statistic, status) => {
+    const system = systemOf(`db: { serviceTime: "pareto(100us, ${shape})" }`, "calls: db, policy: {}");
+    const result = await run(`\n  seeds: 3\n  require: metric(latency ${statistic}) < 1s`, system);
+    expect(column(result)[0]!.status).toBe(status);
+  });
+
   it("do not apply a limit on a count to a longer period", async () => {
     // About 20 requests fail in 10 s.
     const system = systemOf("db: { serviceTime: 1ms, errorRate: 2% }", "calls: db, policy: {}");

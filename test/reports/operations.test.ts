@@ -236,6 +236,22 @@ describe("normal operation in an SLO report", () => {
     expect(await late("from: 5s, until: 7s")).toContain("unknown, because the group has no normal traffic");
   });
 
+  it.each([
+    ["rate: [[0s, 200/s], [2s, 20/s]]", "", /meets its objective[^]*518,400 at 20 req/],
+    [
+      "rate: 20/s",
+      "faults: [{ at: 0s, load: users, to: 200/s }]",
+      /misses its objective[^]*5,184,000 at 200 req/,
+    ],
+  ])("has the rate on which the budget is based, with %s %s", async (rate, faults, expected) => {
+    const yaml = scenario(
+      "serviceTime: 10ms",
+      group("users", `${rate}, slo: 99%`),
+      `${faults}\nrun: { until: 10s }`,
+    );
+    expect(await textOf("slo", yaml)).toMatch(expected);
+  });
+
   it("does not mistake steady errors for an incident that continues", async () => {
     const clients = `${group("users", "rate: 5/s, slo: 99%")}, ${group("batch", "rate: 3/s, slo: 99.9%")}`;
     const crash = (duration: string): Promise<string> =>

@@ -21,6 +21,8 @@ export interface SloJob {
   readonly seed: string;
   /** Whether to remove the faults and the changes in traffic, except those that are part of normal operation. */
   readonly isNormal: boolean;
+  /** For a normal run, the requests per second on which each group's error budget is based, by its name. */
+  readonly rates?: readonly (readonly [group: string, perSecond: number])[];
   /** Requests a run that lasts `LONG_RUN_FACTOR` times the scenario's duration. */
   readonly isLong?: true;
 }
@@ -58,7 +60,10 @@ export interface SloRun {
 
 const STEPS = 100;
 
-export function runSloJob(source: SweepSource, { seed, isNormal, isLong }: SloJob): Parsed<SloRun> {
+export function runSloJob(
+  source: SweepSource,
+  { seed, isNormal, isLong, rates = [] }: SloJob,
+): Parsed<SloRun> {
   const original = parseLoaded(source, "an SLO report");
   if (!original.ok) return original;
   const steady = steadyGroupsOf(original.value);
@@ -72,7 +77,7 @@ export function runSloJob(source: SweepSource, { seed, isNormal, isLong }: SloJo
     (one) => !one.set.some(([path]) => kept.has(path)),
   );
   const removal = [...removalOf(incidents), ...withoutTimedRules(original.value)];
-  const set = isNormal ? removal : [];
+  const set = isNormal ? withNormalRates(original.value, removal, new Map(rates)) : [];
   const metrics = BURN_ALERTS.map(({ name }) => `time-to-detect ${name}`);
   const longer = isLong ? longRunSettings(original.value) : [];
   const parsed = parseVariant(source, [...set, ...longer, ...measuring(metrics)]);
@@ -113,6 +118,26 @@ export function runSloJob(source: SweepSource, { seed, isNormal, isLong }: SloJo
         : undefined,
     exceededLimit: result.exceededLimit,
   });
+}
+
+/** Makes each group whose load changes send at its normal rate, which need not be the one that it starts with. */
+function withNormalRates(
+  scenario: Scenario,
+  removal: SweepSet,
+  rates: ReadonlyMap<string, number>,
+): SweepSet {
+  const hasLoadFault = scenario.document.faults.some((fault) => "load" in fault && !fault.disabled);
+  const settings = clientGroupsOf(scenario.document).flatMap(
+    ({ name = "workload", path, workload }): SweepSet => {
+      const [key, { rate }, normal = 0] = [formatPath([...path, "rate"]), workload as Load, rates.get(name)];
+      const differs =
+        typeof rate === "number"
+          ? hasLoadFault && Math.abs(1e6 * rate - normal) > 0.001 * normal
+          : removal.some(([other]) => other === key);
+      return differs && normal > 0 ? [[key, `${Number(normal.toPrecision(6))}/s`]] : [];
+    },
+  );
+  return [...removal.filter(([key]) => settings.every(([other]) => other !== key)), ...settings];
 }
 
 /** Returns the client groups that, once they have started, send until the end of the run. */

@@ -32,7 +32,13 @@ import {
 } from "../sweep/sweep.ts";
 import { criteriaOf, isAverage, type ParsedCriterion } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
-import { describeRareFailures, repairTimeUs, whyShortForCost, whyShortForRequests } from "./short-run.ts";
+import {
+  describeHeavyTail,
+  describeRareFailures,
+  repairTimeUs,
+  whyShortForCost,
+  whyShortForRequests,
+} from "./short-run.ts";
 
 export type StudyJob =
   | { readonly kind: "plan"; readonly only: readonly string[] }
@@ -191,7 +197,8 @@ function measure(
   const whyShort = (request: Objective["request"]): string | undefined => {
     // A metric with an explicit end time is not about the long term.
     if (!isLong || request.toUs !== undefined || findMetric(request.name)!.readsRecovery) return undefined;
-    if (!findMetric(request.name)!.needsPrices) return ofRequests;
+    if (!findMetric(request.name)!.needsPrices)
+      return ofRequests ?? (/ (?:mean|sd)$/.test(request.name) ? describeHeavyTail(scenario) : undefined);
     return FIXED_COSTS.includes(request.name)
       ? undefined
       : whyShortForCost(scenario, run, inFlight / invoke, request.fromUs);

@@ -126,6 +126,21 @@ function describeSlowLeak(scenario: Scenario, untilUs: number): string | undefin
   })[0];
 }
 
+/** Describes a duration with an infinite variance, under which a mean latency can grow with the length of a run. */
+export function describeHeavyTail({ document }: Scenario): string | undefined {
+  const isHeavy = (value: unknown): boolean =>
+    typeof value === "object" &&
+    value !== null &&
+    ("kind" in value && value.kind === "pareto" && "shape" in value
+      ? Number(value.shape) <= 2
+      : Object.values(value).some(isHeavy));
+  const heavy = systemsOf(document).find(({ settings }) => isHeavy(settings.options));
+  return (
+    heavy &&
+    `"${heavy.name ?? "cluster"}" has a Pareto distribution with an infinite variance, so a mean may not converge. Use a percentile`
+  );
+}
+
 /** Describes a delivery delay, or in a run with faults a lease, that can postpone failures beyond the end of a run. */
 function describeLongDelay({ document, untilUs }: Scenario): string | undefined {
   const lastFaultUs = document.faults.reduce(

@@ -126,7 +126,7 @@ function guaranteesSection({ doc, study }: ReportContext, results: readonly RunR
       : []),
     checks.length + claims.length === 0
       ? `No guarantee was tested. Add \`checks\`, such as \`linearizable\`,${omitsClaims ? "" : " or `claims`"} to the scenario.`
-      : `The scenario ran with ${results.length} seeds. A property that held in these runs can still fail with another seed, load or fault; \`lightcone fuzz\` searches for violations of checks. Each result links to the run that its evidence comes from.`,
+      : `The scenario ran with ${results.length} seeds${study === undefined ? "" : ", without the faults of the study. For violations under those, see Trade-off study"}. A property that held in these runs can still fail with another seed, load or fault; \`lightcone fuzz\` searches for violations of checks. Each result links to the run that its evidence comes from.`,
     ...table(["Check", "Result", "Evidence"], rowsOf(checks)),
     ...table(["Claim of the scenario", "Result", "Evidence"], rowsOf(claims)),
     blank("Which guarantees does the design promise its users, and are they all tested above?"),

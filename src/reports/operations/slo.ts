@@ -19,6 +19,7 @@ import {
   sampleMean,
   sloJobs,
   type SampleMean,
+  type SloJob,
   type SloRun,
 } from "../../experiments/index.ts";
 import { BURN_ALERTS, MONTH_US, type GroupSlo } from "../../scenario/index.ts";
@@ -59,16 +60,19 @@ const MIN_FAILURES = 10;
 export async function writeSlo(context: ReportContext): Promise<string[]> {
   const { subject, host, doc, seed } = context;
   const { source } = subject;
-  const measure = (isNormal: boolean, label: string): Promise<SloRun[]> =>
+  const measure = (job: Omit<SloJob, "seed">, label: string): Promise<SloRun[]> =>
     runAll(
       host,
       sloJobs(source),
-      seedsFrom(seed, SEEDS).map((own) => ({ seed: own, isNormal })),
+      seedsFrom(seed, SEEDS).map((own) => ({ seed: own, ...job })),
       label,
     );
-  const runs = await measure(false, "Measuring the SLOs");
+  const runs = await measure({ isNormal: false }, "Measuring the SLOs");
   const { hasFaults, closedLoop, timesUs, steadyFromUs, failureCounts } = runs[0]!;
-  const normal = hasFaults ? await measure(true, "Measuring the SLOs without faults") : runs;
+  const rates = runs[0]!.groups.map(({ name, priorRate }) => [name, priorRate] as const);
+  const normal = hasFaults
+    ? await measure({ isNormal: true, rates }, "Measuring the SLOs without faults")
+    : runs;
   const untilUs = timesUs.at(-1)!;
   const run: RunRef = { set: [], seed, atUs: untilUs };
   const stopped = [...runs, ...normal].find(({ exceededLimit }) => exceededLimit !== undefined);
@@ -87,6 +91,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
     [true, ...(hasFaults && mayEnd ? [false] : [])].map((isNormal) => ({
       seed,
       isNormal,
+      rates,
       isLong: true as const,
     })),
     "Checking the SLOs in longer runs",
@@ -470,7 +475,7 @@ function alertTable(
         : fired.length === 0
           ? groups.some(({ normal }) => isBurning(normal, burnRate))
             ? "Not within the run, but continuously in normal operation"
-            : "Does not fire"
+            : "Does not fire within the run"
           : `${formatEstimate(meanOf(delaysUs), formatTime)} after the fault`;
     const share = fired.length % runs.length === 0 ? "" : `, in ${fired.length} of ${runs.length} runs`;
     return [
