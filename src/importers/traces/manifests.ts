@@ -510,10 +510,10 @@ function policyOfRoute(
 }
 
 /** Returns whether one condition in the `match` of a route holds for every request. */
-function matchesAll({ name: _, uri, ...others }: Readonly<Record<string, unknown>>): boolean {
+function matchesAll({ uri, ...others }: Readonly<Record<string, unknown>>): boolean {
   const { prefix, regex } = asRecord(uri);
   return (
-    Object.keys(others).length === 0 &&
+    Object.keys(others).every((key) => key === "name") &&
     (uri === undefined || prefix === "/" || regex === ".*" || regex === "/.*")
   );
 }
