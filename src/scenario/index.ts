@@ -134,7 +134,8 @@ export { allFaultsOf, ruleTargetsOf, toFault } from "./compile/fault-plan.ts";
 export { parseError, parseExpression } from "./expressions/parse-expression.ts";
 export { nearestMetric } from "./parse/suggestions.ts";
 export { errorInFlag, type TextDiagnostic } from "./parse/diagnostic.ts";
-export { outcomesByOperation, type OperationOutcomes } from "./metrics/request-log.ts";
+export { requestLog } from "./metrics/request-log.ts";
+export { sumBins } from "../metrics/index.ts";
 export { delayClaim, isDelayed, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {
   DEADLINE_ADVICE,

@@ -196,7 +196,7 @@ async function walkPages(walk: Walk): Promise<void> {
   await kept.getByRole("button", { name: "Rename Mine" }).click();
   await walk.stop("My work while renaming", kept);
   await page.evaluate(() => (location.hash = "#/study/studies/checkout"));
-  await page.getByText("90 runs").waitFor();
+  await page.getByText("102 runs").waitFor();
   await page.getByRole("button", { name: /^monolith, normal/ }).click();
   await walk.stop("study");
   await page.evaluate(() => (location.hash = "#/find?holds=pram&broken=writes-follow-reads"));

@@ -12,9 +12,9 @@ const FINISHED = {
   "Rare events": /^Open a run with the event$/,
   Fuzz: /^Try another seed$/,
   "Compare stores": /^231 runs$/,
-  "Synchronous or asynchronous replication": /^180 runs$/,
-  "Monolith or services": /^90 runs$/,
-  "Cache, read replicas or shards": /^80 runs$/,
+  "Synchronous or asynchronous replication": /^188 runs$/,
+  "Monolith or services": /^102 runs$/,
+  "Cache, read replicas or shards": /^88 runs$/,
 };
 
 browserTest("every tool opens its example without simulating it", async ({ openPage }) => {

@@ -15,7 +15,7 @@ browserTest("a study computes the same result as Node, and a cell opens its runs
     candidates: ["services"],
   });
   const { fingerprints, criteria } = expected.candidates[0]!.scenarios[0]!;
-  await page.getByText("27 runs in").waitFor();
+  await page.getByText("33 runs in").waitFor();
   const cell = page.getByRole("button", { name: /^services, normal: / });
   const shown = /latency mean ([\d.]+) ms/.exec((await cell.textContent())!)![1];
   expect(Number(shown)).toBeCloseTo(criteria[1]!.estimate!.value, 0);
@@ -44,7 +44,7 @@ study:
   const hash = await generatedRunHash({ engine: ENGINE, file: "mine.yaml", text, seed: "1" }, 0);
   const { page, problems } = await openPage(`${hash.replace("#/", "#/study/")}?set=clients.users.rate=20/s`);
   await page.getByRole("button", { name: "Use 6 seeds" }).click();
-  await page.getByText(/^12 runs/).waitFor();
+  await page.getByText(/^16 runs/).waitFor();
   const figure = await page.locator(".study-figure img").getAttribute("src");
   const matrix = await page.locator(".study-matrix").textContent();
   await page.getByRole("button", { name: "Share" }).click();
@@ -55,7 +55,7 @@ study:
   expect(await axeFindings(page.getByRole("dialog"))).toEqual([]);
 
   const student = await openPage(new URL(link).hash);
-  await student.page.getByText(/^12 runs/).waitFor();
+  await student.page.getByText(/^16 runs/).waitFor();
   expect(await student.page.locator(".study-matrix").textContent()).toBe(matrix);
   expect(await student.page.locator(".study-figure img").getAttribute("src")).toBe(figure);
 

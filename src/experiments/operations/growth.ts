@@ -12,7 +12,6 @@ import {
   growingInFlight,
   largeBacklog,
   measureSlos,
-  outcomesByOperation,
   peakRate,
   sizePathOf,
   systemsOf,
@@ -20,7 +19,6 @@ import {
   withSimulatedValues,
   type CapacityEstimate,
   type GroupSlo,
-  type OperationOutcomes,
   type ResourceEstimate,
   type Run,
   type RunResult,
@@ -30,6 +28,7 @@ import { faultCandidates, removalOf } from "../counterfactuals/candidates.ts";
 import { CONFIDENCE } from "../experiment.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
+import { outcomesByOperation, type OperationOutcomes } from "../operation-outcomes.ts";
 import { proportionInterval } from "../statistics/confidence-intervals.ts";
 import { failingSystemsOf, leakingSystemsOf } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";

@@ -13,7 +13,6 @@ import {
   hasLoadEnded,
   isDelayed,
   limitsCount,
-  outcomesByOperation,
   Topology,
   type Measurement,
   type Objective,
@@ -23,6 +22,7 @@ import {
 import { triggersOf } from "../counterfactuals/candidates.ts";
 import { addRequests, type RequestCounts } from "../failed-requests.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
+import { outcomesByOperation } from "../operation-outcomes.ts";
 import {
   LONG_RUN_FACTOR,
   longRunSettings,

@@ -1,7 +1,7 @@
 /** Provides the request log of a run, whether it records a history or only counts. */
-import { sum, valuesOf } from "../../base/index.ts";
+import { valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
-import { RunMetrics, sumBins, type RequestLog } from "../../metrics/index.ts";
+import { RunMetrics, type RequestLog } from "../../metrics/index.ts";
 
 /**
  * Cached request logs of runs with a history, because the recovery analysis reads the log many times. A cache entry is
@@ -22,29 +22,6 @@ export function requestLog(cluster: Cluster): RequestLog {
   for (const entry of valuesOf(history)) metrics.onEntry(entry.timeUs, entry.node, entry);
   logs.set(cluster, { events, log: metrics.log });
   return metrics.log;
-}
-
-/** The requests of one client group and one operation that have completed. */
-export interface OperationOutcomes {
-  readonly completed: number;
-  readonly failed: number;
-  readonly degraded: number;
-}
-
-/** Counts the requests that completed from `fromUs` on. The key identifies the client group and the operation. */
-export function outcomesByOperation(cluster: Cluster, fromUs = 0): Map<string, OperationOutcomes> {
-  return new Map(
-    Array.from(requestLog(cluster)).flatMap(([group, operations]) =>
-      Array.from(operations, ([operation, { byEnd, degraded = [] }]) => {
-        const { succeeded, failed } = sumBins(byEnd, fromUs, Infinity);
-        const later = Array.from(degraded, ([us, count]) => (us >= fromUs ? count : 0));
-        return [
-          `${group} ${operation}`,
-          { completed: succeeded + failed, failed, degraded: sum(later) },
-        ] as const;
-      }),
-    ),
-  );
 }
 
 /** Returns the client group of each node, in the form that `RunMetrics` expects. */
