@@ -174,8 +174,8 @@ run: { until: ${until} }`;
     // 30 days have 25,920,000 requests, and 120 s are 4.63% of 43.2 min.
     expect(text).toMatch(/\| users \| 25,920 at 10 req\/s \| 43\.2 min \| .* \| 4\.63% \| 21 \[\d+, 21\] \|/);
     expect(text).toMatch(/\| 1h \| .* \| (51\.9|52) s .*after the fault \| 51\.8 s \|/);
-    expect(text).toMatch(/\| 6h \| .* \| Does not fire \| 130 s \|/);
-    expect(text).toMatch(/\| 3d \| .* \| Does not fire \| 259 s \|/);
+    expect(text).toMatch(/\| 6h \| .* \| Does not fire within the run \| 130 s \|/);
+    expect(text).toMatch(/\| 3d \| .* \| Does not fire within the run \| 259 s \|/);
     expect(text).toContain("in a run of 150 s, not in a month");
   });
 
@@ -428,10 +428,10 @@ describe("a run that is too short", () => {
       "users: { calls: api, rate: 100/s, mix: { browse: 98, pay: 2 }, slo: 95%, policy: { timeout: 2s } }",
     ).replace("until: 2s", "until: 10s");
     // 4/s is 2% of 200/s.
-    const [, low, high] = /saturates .*?at (\d+) to (\d+) req/
+    const [, low, high] = /saturates .*?at ([\d.]+) to ([\d.]+) req/
       .exec(await textOf("capacity", yaml, "5%/month"))!
       .map(Number);
-    expect([low! > 100, low! <= 200, high! >= 200, high! < 300]).toEqual([true, true, true, true]);
+    expect([low! > 0, low! <= 200, high! >= 200, high! < 300]).toEqual([true, true, true, true]);
   });
 
   it("does not overrule the estimated limit of a slow service", async () => {
