@@ -1,16 +1,18 @@
 /**
- * Estimates the requests that closed-loop clients did not send while they waited for failed or stalled ones. Leaving
- * those out makes an outage look small (coordinated omission; Tene 2013).
+ * Estimates the requests that closed-loop clients did not send while they waited for failed, stalled or unanswered
+ * ones. Leaving those out makes an outage look small (coordinated omission; Tene 2013).
  */
 import { sum } from "../base/index.ts";
 import type { ClientGroupEvidence } from "./recovery/evidence.ts";
 import { REQUEST_BIN_US } from "./request-log.ts";
-import { mergeSeries, sumBins } from "./request-queries.ts";
+import { inFlightStarts, mergeSeries, sumBins } from "./request-queries.ts";
 
 interface Omission {
   /** The number of requests that were sent. */
   readonly sent: number;
-  /** The requests that were not sent during failed ones, and during stalled ones, for each that was sent. */
+  /** The requests per microsecond that one client sends while it is not blocked. */
+  readonly perUs: number;
+  /** The numbers of requests that were not sent during failed ones, and during stalled ones. */
   readonly whileFailing: number;
   readonly whileStalled: number;
   /** The duration of the longest request, in microseconds. */
@@ -21,7 +23,7 @@ interface Omission {
 const [BLOCKING_FAILURE, BLOCKING_SUCCESS] = [2, 10];
 
 /**
- * Returns undefined unless the group is closed-loop. It counts only completed requests.
+ * Returns undefined unless the group is closed-loop.
  *
  * @param minStallUs - Shorter successful requests never count as stalled.
  */
@@ -51,11 +53,17 @@ export function estimateOmission(
     );
   const failingUs = blockedUs(false, BLOCKING_FAILURE * medianUs);
   const stalledUs = blockedUs(true, Math.max(minStallUs, BLOCKING_SUCCESS * medianUs));
-  const activeUs = Math.max(REQUEST_BIN_US, closedLoopClients * (toUs - fromUs) - failingUs - stalledUs);
+  const unansweredUs = sum(
+    inFlightStarts(byStart, 0, toUs).map((startUs) => toUs - Math.max(startUs, fromUs)),
+  );
+  const activeUs = closedLoopClients * (toUs - fromUs) - failingUs - stalledUs - unansweredUs;
+  const sent = sumBins(byStart, fromUs, toUs).requests;
+  const perUs = sent / Math.max(REQUEST_BIN_US, activeUs);
   return {
-    sent: sumBins(byStart, fromUs, toUs).requests,
-    whileFailing: failingUs / activeUs,
-    whileStalled: stalledUs / activeUs,
+    sent,
+    perUs,
+    whileFailing: perUs * failingUs,
+    whileStalled: perUs * stalledUs,
     longestUs: byStart.longestUs.reduce((longest, us) => Math.max(longest, us), 0),
   };
 }

@@ -87,7 +87,14 @@ export {
 export { findLongTails, hasSlowOutliers, isBaselineCensored } from "./recovery/long-tail.ts";
 export { estimateOmission } from "./coordinated-omission.ts";
 export { REQUEST_BIN_US, type RequestLog, type RequestSeries } from "./request-log.ts";
-export { mergeSeries, inFlightAt, sumBins, truncateSeries, type RequestTotals } from "./request-queries.ts";
+export {
+  mergeSeries,
+  inFlightAt,
+  inFlightStarts,
+  sumBins,
+  truncateSeries,
+  type RequestTotals,
+} from "./request-queries.ts";
 export { isSuccess, RunMetrics, type TallyScope, type Tally } from "./run-metrics.ts";
 export {
   countInFlight,

@@ -28,6 +28,18 @@ export function inFlightAt({ byStart, byEnd }: RequestSeries, timesUs: readonly 
   });
 }
 
+/**
+ * Returns the start time, at the resolution of `REQUEST_BIN_US`, of each in-flight request that started in a time span.
+ */
+export function inFlightStarts(byStart: RequestBins, fromUs: number, toUs: number): number[] {
+  const { timesUs, requests, succeeded, failed } = byStart;
+  return timesUs.flatMap((timeUs, row) =>
+    timeUs < fromUs || timeUs >= toUs
+      ? []
+      : new Array<number>(requests[row]! - succeeded[row]! - failed[row]!).fill(timeUs),
+  );
+}
+
 /** Successful requests of a similar duration that completed at about the same time. */
 export interface LatencySample {
   readonly endUs: number;

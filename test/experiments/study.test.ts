@@ -110,6 +110,16 @@ describe("requirements", () => {
       /needs 2995/,
     ],
     ["an availability has too few requests", "require: metric(availability) > 99.99%", /needs 29956/],
+    [
+      "a mean has too few requests",
+      "with: { clients.users.rate: 1/s }, require: metric(latency mean to 10s) < 1s",
+      /needs 100/,
+    ],
+    [
+      "a slow step is too rare to occur",
+      "with: { services: { t: { serviceTime: 1h } }, services.s: { calls: [{ to: t, probability: 0.0001% }], policy: {} } }, require: metric(latency mean) < 12ms",
+      /only 1 of 1,000,000 requests/,
+    ],
     ["a negated limit has too few requests", "require: not (metric(error-rate) > 0.01%)", /needs 29956/],
     [
       "an alternative has too few requests",
@@ -229,6 +239,8 @@ run: { until: 10s }`;
       Math.abs(Number(/about (\d+) requests/.exec(column(result)[1]!.reason!)![1]) / 727 - 1),
     ).toBeLessThan(0.1);
     expect(result.candidates[2]!.dominatedBy).toEqual([]);
+    // The service is up for 2 of 10 s.
+    for (const { worstCase } of column(result).slice(0, 2)) expect(worstCase).toBeCloseTo(0.2, 1);
   });
 
   it.each([
@@ -699,7 +711,8 @@ describe("short runs", () => {
   it.each([
     [1.4, "mean", "unknown"],
     [1.4, "p50", "met"],
-    [3, "mean", "met"],
+    [3, "mean", "unknown"],
+    [3.5, "mean", "met"],
   ])("with a Pareto shape of %d give a limit on the %s latency as %s", async (shape, statistic, status) => {
     const system = systemOf(`db: { serviceTime: "pareto(100us, ${shape})" }`, "calls: db, policy: {}");
     const result = await run(`\n  seeds: 3\n  require: metric(latency ${statistic}) < 1s`, system);

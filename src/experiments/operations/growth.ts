@@ -53,6 +53,8 @@ export interface GrowthPlan {
   readonly rate: number;
   readonly hasClosedLoop: boolean;
   readonly hasVaryingLoad: boolean;
+  /** Whether `rate` is the sum of peaks that may occur at different times. */
+  readonly addsPeaks: boolean;
   /** In the order in which they saturate. Those without a known limit come first. */
   readonly resources: readonly ResourceLimit[];
   /** An autoscaler is ineffective if its service saturates before its metric exceeds the target. */
@@ -267,6 +269,7 @@ function planGrowth(
     rate: hasClosedLoop ? (measured["request-rate"] ?? 0) : configured,
     hasClosedLoop,
     hasVaryingLoad: groups.some(({ isVarying }) => isVarying),
+    addsPeaks: groups.filter(({ isVarying }) => isVarying).length > 1,
     resources,
     autoscalers: autoscaled.map(({ name, maxReplicas, isEffective }) => ({ name, maxReplicas, isEffective })),
     removed: [

@@ -96,9 +96,8 @@ export function analyzeStudy(
   const matrix = cells.map((row) =>
     columns.map(({ scenario }, at) => outcomeAt(at, row[scenario]!.runs, row[scenario]!.longRuns)),
   );
-  const acrossColumns = perComparison(confidence, columns.length);
-  const compare = (at: number, reference: number, other: number, level: number): Comparison =>
-    compareOutcomes(columns[at]!, matrix[reference]![at]!, matrix[other]![at]!, level);
+  // A reader scans a row or a column of the matrix. One level for both keeps all statements about a difference consistent.
+  const level = perComparison(confidence, Math.max(columns.length, matrix.length - 1));
   const best = columns.map((column, at) =>
     bestOf(
       column,
@@ -107,7 +106,7 @@ export function analyzeStudy(
   );
   const checks = cells.map((row) => row.map(({ runs }) => checkVerdictsOf(runs)));
   const effectOf = (at: number, before: Outcome, after: Outcome): CriterionEffect[] => {
-    const { order, difference } = compareOutcomes(columns[at]!, before, after, acrossColumns);
+    const { order, difference } = compareOutcomes(columns[at]!, before, after, level);
     const isSmall =
       difference !== undefined &&
       Math.abs(difference.value) < MIN_EFFECT * magnitudeOf(columns[at]!, before.estimate!.value);
@@ -154,7 +153,7 @@ export function analyzeStudy(
           ? undefined
           : {
               name: plan.candidates[best[at]]!.name,
-              ...compare(at, best[at], index, perComparison(confidence, matrix.length - 1)),
+              ...compareOutcomes(columns[at]!, matrix[best[at]]![at]!, outcome, level),
             },
     })),
     dominatedBy: plan.candidates.flatMap(({ name }, other) =>

@@ -33,7 +33,7 @@ import {
 import { criteriaOf, isAverage, type ParsedCriterion } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
 import {
-  describeHeavyTail,
+  describeRareDelay,
   describeRareFailures,
   repairTimeUs,
   whyShortForCost,
@@ -198,7 +198,10 @@ function measure(
     // A metric with an explicit end time is not about the long term.
     if (!isLong || request.toUs !== undefined || findMetric(request.name)!.readsRecovery) return undefined;
     if (!findMetric(request.name)!.needsPrices)
-      return ofRequests ?? (/ (?:mean|sd)$/.test(request.name) ? describeHeavyTail(scenario) : undefined);
+      return (
+        ofRequests ??
+        (/ (?:mean|sd|max)$/.test(request.name) ? describeRareDelay(scenario, invoke) : undefined)
+      );
     return FIXED_COSTS.includes(request.name)
       ? undefined
       : whyShortForCost(scenario, run, inFlight / invoke, request.fromUs);

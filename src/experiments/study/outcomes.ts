@@ -25,6 +25,8 @@ export interface Outcome {
   readonly estimate?: SampleMean | undefined;
   /** Whether `estimate` is only a lower bound, because some runs ended before they had a value. */
   readonly isLowerBound: boolean;
+  /** The mean of the worst values that the runs allow, if that is finite and clearly worse than `estimate`. */
+  readonly worstCase?: number | undefined;
   /** Set if the runs have too few requests for a percentile, whose estimate is then too low. */
   readonly tooFew?: TooFew | undefined;
   /** The index of the run with the worst result. */
@@ -63,6 +65,8 @@ interface Runs {
 const CLOSE_MARGIN = 0.1;
 /** Fewer runs agree too often by chance. */
 export const MIN_COMPARED_SEEDS = 3;
+/** The mean of fewer latencies often misses their skew, and then has too narrow an interval. */
+const MIN_AVERAGED = 100;
 /** A difference within the noise counts as none only if it is less than this fraction of the value. */
 const EQUIVALENCE_MARGIN = 0.05;
 
@@ -173,9 +177,18 @@ function measureOutcome(criterion: Criterion, all: Runs, index: number, confiden
   const estimate = values.every((value) => value !== undefined)
     ? meanOf(criterion, values, confidence)
     : undefined;
+  const worstCase = mean(
+    observations.map(({ bounds }, at) => bounds?.[isHigherBetter ? 0 : 1] ?? values[at] ?? 0),
+  );
   const measured = {
     observations,
     estimate,
+    worstCase:
+      estimate !== undefined &&
+      Number.isFinite(worstCase) &&
+      isBeyondNoise(worstCase - estimate.value, estimate, magnitudeOf(criterion, estimate.value))
+        ? worstCase
+        : undefined,
     isLowerBound: observations.some((one) => lowValueOf(one) !== Infinity && one.bounds?.[1] === Infinity),
     tooFew:
       metric === undefined || !Number.isFinite(estimate?.value)
@@ -205,7 +218,7 @@ function measureOutcome(criterion: Criterion, all: Runs, index: number, confiden
   return { ...measured, status, isClose: isNearLimit || observations[worst]!.verdict !== "valid" };
 }
 
-/** Describes why all runs together are too small a sample to confirm a limit on a percentile or a fraction of requests. */
+/** Describes why all runs together are too small a sample to confirm a limit on a statistic of the requests. */
 function describeSmallSample(
   criterion: Criterion,
   { runs, longRuns }: Runs,
@@ -223,7 +236,7 @@ function describeSmallSample(
     const required =
       maxOf(part) === 1 && limit > 0 && limit < 1
         ? minSampleSize(Math.max(limit, 1 - limit), confidence)
-        : (tooFewFor(metric, confidence, 0)?.required ?? 0);
+        : (tooFewFor(metric, confidence, 0)?.required ?? (limitsAverage(part) ? MIN_AVERAGED : 0));
     if (sum(counts) < required)
       return `all runs together have ${sum(counts)} requests, and this requirement needs ${required}`;
     // An outage that random failures cause affects all requests until a repair, so these are not independent.
@@ -343,7 +356,14 @@ function compareBySeed(
       (bounds ?? [value]).every((end) => end !== ideal);
     if (pairs.every(([a, b]) => isIdeal(a) && isShort(b))) return { order: "worse", difference };
     if (pairs.every(([a, b]) => isShort(a) && isIdeal(b))) return { order: "better", difference };
-    return { order: orderOf(difference), difference };
+    // A large difference can vanish within the range of a value that the runs do not determine.
+    const { value, low = value, high = value } = difference;
+    const magnitude = magnitudeOf(criterion, reference.estimate!.value);
+    const isOpen =
+      sides.some(({ worstCase }) => worstCase !== undefined) &&
+      Math.max(low, -high) < MIN_EFFECT * magnitude &&
+      Math.abs(value) > EQUIVALENCE_MARGIN * magnitude;
+    return isOpen ? { order: "unknown" } : { order: orderOf(difference), difference };
   }
   // Without finite means, only the sign of each difference is known, if that.
   const rangeOf = ({ value, bounds }: Observation) =>

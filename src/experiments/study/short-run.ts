@@ -2,8 +2,15 @@
  * Finds effects that are too slow to show in a run, from the scenario and the state at the run's end. A study finds
  * faster ones by running longer. These add to the effects that every search detects, such as growing backlogs.
  */
-import { formatDuration, formatPercent, formatTime, type RateCurve } from "../../base/index.ts";
-import { meanUs } from "../../kernel/index.ts";
+import {
+  formatDuration,
+  formatPercent,
+  formatTime,
+  groupDigits,
+  sum,
+  type RateCurve,
+} from "../../base/index.ts";
+import { meanUs, type Distribution } from "../../kernel/index.ts";
 import {
   clientGroupsOf,
   estimateCapacity,
@@ -15,9 +22,12 @@ import {
   type Run,
   type Scenario,
 } from "../../scenario/index.ts";
+import { findHeavyTail } from "../steady-state/stationarity.ts";
 
 const MIN_LOST_ENTRIES = 10;
 const MIN_FAILURES = 10;
+/** A step is rare if at most this fraction of the requests takes it. */
+const MAX_RARE = 0.01;
 /** A fault is late if it starts after this fraction of the run. */
 const LATE = 0.75;
 /** The fraction by which a run may understate the mean length of a queue. */
@@ -126,19 +136,36 @@ function describeSlowLeak(scenario: Scenario, untilUs: number): string | undefin
   })[0];
 }
 
-/** Describes a duration with an infinite variance, under which a mean latency can grow with the length of a run. */
-export function describeHeavyTail({ document }: Scenario): string | undefined {
-  const isHeavy = (value: unknown): boolean =>
-    typeof value === "object" &&
-    value !== null &&
-    ("kind" in value && value.kind === "pareto" && "shape" in value
-      ? Number(value.shape) <= 2
-      : Object.values(value).some(isHeavy));
-  const heavy = systemsOf(document).find(({ settings }) => isHeavy(settings.options));
-  return (
-    heavy &&
-    `"${heavy.name ?? "cluster"}" has a Pareto distribution with an infinite variance, so a mean may not converge. Use a percentile`
+/**
+ * Describes slow requests that a run has too few of to estimate a mean or a maximum latency. They come from a rare step,
+ * a rare part of a distribution, or a distribution with an infinite variance.
+ *
+ * @param requests - The number of requests in the run.
+ */
+export function describeRareDelay(scenario: Scenario, requests: number): string | undefined {
+  const [rare] = systemsOf(scenario.document).flatMap(({ name = "cluster", settings }) =>
+    probabilitiesIn(settings.options)
+      .filter((share) => share > 0 && share <= MAX_RARE && share * requests < MIN_FAILURES)
+      .map(
+        (share) =>
+          `"${name}" has a case that occurs in only 1 of ${groupDigits(Math.round(1 / share))} requests`,
+      ),
   );
+  const cause = findHeavyTail(scenario) ?? rare;
+  return cause && `${cause}, so the runs may understate the metric. Use a percentile`;
+}
+
+/** Returns the probabilities of the optional steps, and of the parts of the `mix` distributions, in some settings. */
+function probabilitiesIn(value: unknown): number[] {
+  if (typeof value !== "object" || value === null) return [];
+  const distribution = value as Distribution;
+  const weights = distribution.kind === "mix" ? distribution.parts.map(([weight]) => weight) : [];
+  return [
+    ...weights.map((weight) => weight / sum(weights)),
+    ...Object.entries(value).flatMap(([key, part]) =>
+      key === "probability" ? Number(part) : probabilitiesIn(part),
+    ),
+  ];
 }
 
 /** Describes a delivery delay, or in a run with faults a lease, that can postpone failures beyond the end of a run. */

@@ -364,8 +364,8 @@ export function findSaturation(evidence: RecoveryEvidence): string | undefined {
 }
 
 function describeWait(label: string, level: GaugeSummary): string {
-  const { after, lateFromUs, lastSampleUs } = level;
-  return `${label} grew after ${formatInstant(lateFromUs)}, to ${formatTime(after.at(-1)!)} of work at ${formatInstant(lastSampleUs)}`;
+  const { after, lastSampleUs } = level;
+  return `${label} grew to ${formatTime(after.at(-1)!)} of work at ${formatInstant(lastSampleUs)}`;
 }
 
 /**

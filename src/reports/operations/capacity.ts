@@ -196,7 +196,8 @@ function describeSaturation(
   const { low, high, run } = saturation;
   const trend =
     growth === undefined ? "" : ` and growth of ${formatPercent(growth.rate)} per ${growth.period}`;
-  const opening = `With ${doc.link(`${formatNumber(plan.rate)} req/s`, today)} today${trend},`;
+  const peaks = plan.addsPeaks ? " if all client groups peak at once" : "";
+  const opening = `With ${doc.link(`${formatNumber(plan.rate)} req/s`, today)} today${peaks}${trend === "" || peaks === "" ? "" : ","}${trend},`;
   if (high === Infinity) {
     const when =
       growth === undefined || growth.rate <= 0 || low <= 1

@@ -141,10 +141,12 @@ function describeFront({ candidates, seeds }: StudyResult): string[] {
   ];
 }
 
-/** Returns a remark on a candidate that misses a requirement or violates a check, or else an empty string. */
-export function flawOf({ verdict, runs }: CandidateResult): string {
+/** Returns a remark on a candidate that misses a requirement, violates a check or does little work, or else an empty string. */
+export function flawOf({ verdict, runs, served }: CandidateResult): string {
   const violated = Array.from(new Set(runs.flatMap((cell) => checksOf(cell).violated)));
   if (verdict === "invalid") return " (misses a requirement)";
+  const least = Math.min(...served);
+  if (least < 0.5) return ` (serves ${formatPercent(least, 0)} as many requests as another)`;
   return violated.length === 0 ? "" : ` (violates ${formatList(violated)})`;
 }
 

@@ -40,7 +40,10 @@ interface CellSummary extends CellChecks {
 }
 
 /** Values are in the metric's unit. A criterion without a metric has the value 1 in a run that meets it, and else 0. */
-interface CriterionSummary extends Pick<Outcome, "status" | "isLowerBound" | "reason" | "long"> {
+interface CriterionSummary extends Pick<
+  Outcome,
+  "status" | "isLowerBound" | "worstCase" | "reason" | "long"
+> {
   readonly label: string;
   readonly metric?: string | undefined;
   /** The mean and its confidence interval. Undefined if it is unknown or unbounded. */
@@ -79,7 +82,8 @@ export function summarizeStudy(result: StudyResult, findings: StudyFindings): St
         ...checksOf(runs[index]!),
         criteria: columns.flatMap(({ label, metric, scenario: own }, at): CriterionSummary[] => {
           if (own !== index) return [];
-          const { status, estimate, isLowerBound, reason, observations, versusBest, long } = outcomes[at]!;
+          const { status, estimate, isLowerBound, worstCase, reason, observations, versusBest, long } =
+            outcomes[at]!;
           const isUnbounded = estimate?.value === Infinity;
           const values = observations.map(({ value }) => (Number.isFinite(value) ? value : null));
           return [
@@ -90,6 +94,7 @@ export function summarizeStudy(result: StudyResult, findings: StudyFindings): St
               estimate: isUnbounded ? undefined : estimate,
               isUnbounded,
               isLowerBound,
+              worstCase,
               reason,
               values,
               versusBest,

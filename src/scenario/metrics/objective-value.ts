@@ -3,10 +3,9 @@ import { stepAt, type Node } from "../../runtime/index.ts";
 import {
   estimateOmission,
   inFlightAt,
-  REQUEST_BIN_US,
-  sumBins,
   type ClientGroupEvidence,
   type Coverage,
+  inFlightStarts,
 } from "../../metrics/index.ts";
 import { canReach, entrySystemsReaching } from "../topology/reachability.ts";
 import {
@@ -32,7 +31,7 @@ import { NO_HISTORY } from "../evaluate/checks.ts";
 import { requiresHistory, type MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./slo-metrics.ts";
-import { countOverdue, exceedsUnserved, inFlightStarts } from "./overdue.ts";
+import { countOverdue, exceedsUnserved } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
 import { requestLog } from "./request-log.ts";
 import { gaugeOf, programMetrics } from "./metric-names.ts";
@@ -477,7 +476,7 @@ function findOmission(
   );
   // The metric can cover only some of a group's requests, such as those for one endpoint.
   const countOf = (key: "whileFailing" | "whileStalled"): number =>
-    Math.round(sum(omissions.map((one) => Math.min(requests, one.sent) * one[key])));
+    Math.round(sum(omissions.map((one) => (one.sent > requests ? requests / one.sent : 1) * one[key])));
   const failing = countsFailures ? countOf("whileFailing") : 0;
   const omitted = failing + (isLatency ? countOf("whileStalled") : 0);
   if (omitted === 0) return undefined;
@@ -488,8 +487,8 @@ function findOmission(
     const longestMs = Math.max(...omissions.map(({ longestUs }) => longestUs)) / 1000;
     return exceeds(omitted) ? { worst: exceeds(failing) ? Infinity : longestMs, note } : undefined;
   }
-  // The rate of the omitted requests is measured from those that were sent, so the bound allows two standard errors.
-  const sent = requests / (requests + omitted * (1 + 2 / Math.sqrt(requests)));
+  const counted = requests + countUnsent(request, false, run);
+  const sent = counted / (counted + omitted);
   return { worst: name === AVAILABILITY ? value * sent : 1 - (1 - value) * sent, note };
 }
 
@@ -693,21 +692,14 @@ function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): 
   let unsent = 0;
   for (const group of groupsAtEnd) {
     if (group.closedLoopClients === 0 || !inScope.has(group.name)) continue;
+    const followed = groups.find(({ name }) => name === group.name)!;
     const splitUs = isLatency ? untilUs / 2 : 0;
-    const blockedSinceUs = [
+    const { perUs } = estimateOmission(followed, 0, untilUs)!;
+    for (const sinceUs of [
       ...inFlightStartsOf(group, 0, splitUs),
-      ...inFlightStartsOf(
-        groups.find(({ name }) => name === group.name)!,
-        splitUs,
-        untilUs,
-      ),
-    ];
-    const blockedUs = (startUs: number, endUs: number): number =>
-      sum(blockedSinceUs.map((sinceUs) => Math.max(0, endUs - Math.max(startUs, sinceUs))));
-    const activeUs = Math.max(REQUEST_BIN_US, group.closedLoopClients * untilUs - blockedUs(0, untilUs));
-    for (const { byStart } of group.operations.values())
-      unsent +=
-        (sumBins(byStart, 0, untilUs).requests * blockedUs(fromUs, Math.min(toUs, untilUs))) / activeUs;
+      ...inFlightStartsOf(followed, splitUs, untilUs),
+    ])
+      unsent += perUs * Math.max(0, Math.min(toUs, untilUs) - Math.max(fromUs, sinceUs));
   }
   return Math.round(unsent);
 }

@@ -10,6 +10,7 @@ import {
   REQUEST_BIN_US,
   sumBins,
   type RequestSeries,
+  inFlightStarts,
 } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
 import { clientGroups } from "./recovery/recovery-evidence.ts";
@@ -65,18 +66,6 @@ export function minInFlightAgesUs(view: RunView, f?: string): number[] {
     .flatMap(({ byStart }) => inFlightStarts(byStart, fromUs - (fromUs % REQUEST_BIN_US), untilUs))
     .map((startUs) => Math.max(0, whole.untilUs - startUs - REQUEST_BIN_US))
     .sort((a, b) => b - a);
-}
-
-/**
- * Returns the start time, at the resolution of `REQUEST_BIN_US`, of each in-flight request that started in a time span.
- */
-export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number, toUs: number): number[] {
-  const { timesUs, requests, succeeded, failed } = byStart;
-  return timesUs.flatMap((timeUs, row) =>
-    timeUs < fromUs || timeUs >= toUs
-      ? []
-      : new Array<number>(requests[row]! - succeeded[row]! - failed[row]!).fill(timeUs),
-  );
 }
 
 /**

@@ -160,7 +160,7 @@ export function measureSlos(cluster: Cluster, timesUs: readonly number[]): Group
       latencyUs: group.latencyUs === Infinity ? undefined : group.latencyUs,
       isConfigured: group.nodes.some(hasSlo),
       priorRate: priorRateAt(cluster, group, Infinity) * 1e6,
-      omitted: omission === undefined ? 0 : omission.sent * (omission.whileFailing + omission.whileStalled),
+      omitted: omission === undefined ? 0 : omission.whileFailing + omission.whileStalled,
       budgetUsed: failed + group.slow === 0 ? 0 : errorBudgetAt(1 - failed / covered, group, view, covered),
       completed: timesUs.map((timeUs) => {
         const row = countLeading(counts.timesUs.length, (at) => counts.timesUs[at]! <= timeUs) - 1;
