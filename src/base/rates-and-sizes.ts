@@ -48,7 +48,8 @@ export function parseBytes(text: string | number): Result<number, QuantityError>
   const match = QUANTITY.exec(String(text).trim());
   const scale = match === null ? undefined : scaleOf(BYTES_PER_UNIT, match[2]!);
   if (match === null || scale === undefined || Number(match[1]) < 0) {
-    return err({ problem: `"${shorten(String(text))}" is not a size`, accepted });
+    const hint = match?.[2] === "KB" ? "; write kB for 1,000 bytes, or KiB for 1,024" : "";
+    return err({ problem: `"${shorten(String(text))}" is not a size${hint}`, accepted });
   }
   return ok(Number(match[1]) * scale);
 }

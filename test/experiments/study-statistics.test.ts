@@ -16,7 +16,7 @@ function analyze(values: readonly (readonly (readonly number[])[])[], limit?: nu
     title: "Test",
     seeds: values[0]![0]!.length,
     candidates: values.map((_, index) => ({ name: String(index), set: [], isAsWritten: false })),
-    scenarios: [{ name: "normal", set: [], faults: [], untilUs: 1, criteria, evaluation: [], maximized: [] }],
+    scenarios: [{ name: "normal", variants: [], criteria, evaluation: [], maximized: [] }],
     cells: values.map(() => [{ set: [], perturbations: [] }]),
     warnings: [],
   };

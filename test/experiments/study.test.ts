@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../src/base/index.ts";
 import { cellSettingsOf, planStudy } from "../../src/experiments/index.ts";
 import { simulate, study, type StudyOptions, type StudyResult } from "../../src/index.ts";
+import { describeScenario } from "../../src/reports/study/cell-text.ts";
 
 const QUEUE = `
 services:
@@ -117,8 +118,24 @@ describe("requirements", () => {
     ],
     [
       "a slow step is too rare to occur",
-      "with: { services: { t: { serviceTime: 1h } }, services.s: { calls: [{ to: t, probability: 0.0001% }], policy: {} } }, require: metric(latency mean) < 12ms",
+      "with: { services.t: { serviceTime: 1h }, services.s.calls: [{ to: t, probability: 0.0001% }], services.s.policy: {} }, require: metric(latency mean) < 50ms",
       /only 1 of 1,000,000 requests/,
+    ],
+    ["a fraction of calls has too few of them", "require: metric(call-error-rate) < 0.01%", /needs 29956/],
+    [
+      "a percentile at a server has too few requests",
+      "with: { clients.users.rate: 5/s }, require: metric(server-latency p99.9) < 1s",
+      /needs 2995/,
+    ],
+    [
+      "calls hang until after the metric's time span",
+      "faults: [{ at: 3s, pause: s1, for: 4s }], require: metric(call-latency p99 to 6s) < 1s",
+      /omits about \d+ client requests/,
+    ],
+    [
+      "a latency of calls omits those that time out",
+      "with: { clients.users.policy.timeout: 5ms }, require: metric(call-latency p99 to 9s) < 6ms",
+      /omits [\d,]+ failed requests/,
     ],
     ["a negated limit has too few requests", "require: not (metric(error-rate) > 0.01%)", /needs 29956/],
     [
@@ -265,7 +282,81 @@ run: { until: 10s }`;
   });
 });
 
+describe("a store that loses its primary", () => {
+  const system = `
+services: { db: { program: primary-backup, nodes: 2, options: { mode: async, failoverTimeout: 2s, fencing: false } } }
+clients: { users: { calls: db, rate: 50/s, mix: { write: 1 }, keys: 100, policy: { preset: failover, timeout: 500ms } } }
+run: { until: 5s }
+checks: []`;
+  const statusOf = async (faults: string, metric: string): Promise<string | undefined> =>
+    column(await run(`\n  seeds: 1\n  require: metric(${metric}) == 0`, `${system}\nfaults: [${faults}]`))[0]!
+      .status;
+  const crash = (cutAt: string, at: string): string =>
+    `{ at: ${cutAt}, cut: { from: db1, to: db2 }, for: 1s }, { at: ${at}, crash: db1 }`;
+
+  it("is not shown to keep its writes if the run ends before the failover", async () => {
+    expect(await statusOf(crash("0.5s", "1s"), "discarded-writes to 5s")).toBe("missed");
+    expect(await statusOf(crash("3.5s", "4s"), "discarded-writes to 5s")).toBe("unknown");
+    expect(await statusOf("{ at: 4s, crash: db2 }", "discarded-writes to 5s")).toBe("met");
+  });
+
+  it("is not shown to return fresh data if nothing is read", async () => {
+    expect(await statusOf("", "stale-reads to 5s")).toBe("unknown");
+  });
+});
+
+it("does not let replicas without a location make a design cheap", async () => {
+  const result = await run(
+    "\n  seeds: 1\n  candidates: { one: {}, three: { services.s.replicas: 3 } }\n  minimize: traffic-cost to 1s",
+    `\nprices: { crossRegionGB: 1 }${QUEUE.replace("latency: 0", "regions: { a: [users], b: [s1] }")}`,
+  );
+  expect(column(result).map(({ isLowerBound }) => isLowerBound)).toEqual([false, true]);
+});
+
+it("varies both ends of a range", () => {
+  const text = textOf(
+    "\n  minimize: latency mean\n  sensitivity: services.s.serviceTime",
+    QUEUE.replace("exponential(5ms)", ".5ms..10ms"),
+  );
+  const plan = planStudy({ file: "s.yaml", text, set: [] });
+  expect(plan.ok && plan.value.cells[0]![0]!.perturbations[0]!.values).toEqual([
+    "0.475ms..9.5ms",
+    "0.525ms..10.5ms",
+  ]);
+});
+
+it("warns if a candidate drops the settings of a system by replacing it", async () => {
+  const { notes } = await run(`
+  seeds: 1
+  candidates: { whole: { services.s: { concurrency: 2 } }, part: { services.s.concurrency: 2 } }
+  minimize: latency mean to 1s`);
+  expect(notes.filter((note) => note.includes("replaced"))).toEqual([
+    expect.stringMatching(
+      /^"whole" in "normal": services.s is replaced as a whole, so it loses its serviceTime\./,
+    ),
+  ]);
+});
+
 describe("comparisons", () => {
+  it("do not attribute the effect of an override to a design decision", async () => {
+    const section = `
+  seeds: 3
+  candidates: { a: {}, b: { services.s.concurrency: 2 }, c: { services.s.concurrency: 2, services.s.serviceTime: 15ms } }
+  scenarios:
+    outage:
+      faults: [{ at: 2s, pause: s1, for: 3s }]
+      overrides: { a: { faults: [{ at: 2s, pause: s1, for: 1s }] } }
+      minimize: latency mean to 10s`;
+    const plan = planStudy({ file: "s.yaml", text: textOf(section), set: [] });
+    expect(plan.ok && describeScenario(plan.value.scenarios[0]!)).toBe(
+      'For "a": pause s1 for 1 s. For "b", "c": pause s1 for 3 s. Each run lasts 10 s.',
+    );
+    const { sensitivityPoints } = await run(section);
+    expect(sensitivityPoints.map(({ effects }) => effects[0]!.text.includes("different conditions"))).toEqual(
+      [true, false],
+    );
+  });
+
   it("do not prefer a design that is faster because its responses are degraded", async () => {
     const result = await run(
       "\n  seeds: 3\n  candidates: { whole: {}, degraded: { services.t: { errorRate: 100%, serviceTime: 1ms } } }\n  minimize: latency mean to 10s",

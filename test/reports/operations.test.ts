@@ -293,6 +293,21 @@ clients: { users: { calls: web, rate: 10/s, arrivals: constant, policy: { timeou
 faults: [${faults}]
 run: { until: 16s }`;
 
+  it("does not recommend rejecting requests if a backlog drains without that", async () => {
+    const text = await textOf(
+      "runbook",
+      `services:
+  q: { program: queue, consumer: worker, prefetch: 1 }
+  worker: { serviceTime: 10ms }
+clients: { users: { calls: q, rate: 20/s, arrivals: constant, mix: { write: 1 } } }
+faults: [{ at: 3s, pause: worker, for: 12s }]
+run: { until: 30s }`,
+    );
+    const changes = text.split("### Design changes")[1]!;
+    expect(changes).toMatch(/Avoid, because more requests fail: .*Bounded queue/);
+    expect(changes).not.toContain("| Bounded queue");
+  });
+
   it("separates failures, tells them apart, and ranks the action that ends each", async () => {
     const text = await textOf(
       "runbook",

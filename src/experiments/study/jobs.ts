@@ -245,7 +245,7 @@ function measure(
       ? [[criterion, measured!] as const]
       : parts.map((part, at) => [criterion.parts![at]!, measurementOf(part)] as const);
     const [, uncertain] =
-      limits.find(([{ limit }, { bounds }]) => bounds && bounds[0] < limit! && limit! < bounds[1]) ?? [];
+      limits.find(([{ limit }, { bounds }]) => bounds && bounds[0] <= limit! && limit! < bounds[1]) ?? [];
     const { verdict, evidence } =
       result.verdict === "valid" && uncertain?.note !== undefined
         ? {

@@ -129,6 +129,14 @@ function withLongRuns(
         `it holds at first, but not from ${formatTime(later[failed]!.fromUs)} on in ${run}, where ${later[failed]!.evidence!}. ${advice}`,
         failed,
       );
+    // An event can be attributed to an early request, although it occurs later.
+    const delayed =
+      criterion.limit === 0 ? observations.findIndex(({ verdict }) => verdict === "invalid") : -1;
+    if (delayed >= 0)
+      return undecided(
+        `it holds at first, but not in ${run}, where ${observations[delayed]!.evidence!}`,
+        delayed,
+      );
     const open = later.findIndex(({ isUnconfirmed }) => isUnconfirmed);
     const why = later[open]?.evidence?.replace(/^metric\(.*?\) is unknown: /, "");
     return why === undefined ? extended : undecided(`${run} does not confirm it: ${why}`, open);
@@ -236,7 +244,7 @@ function describeSmallSample(
     const required =
       maxOf(part) === 1 && limit > 0 && limit < 1
         ? minSampleSize(Math.max(limit, 1 - limit), confidence)
-        : (tooFewFor(metric, confidence, 0)?.required ?? (limitsAverage(part) ? MIN_AVERAGED : 0));
+        : (tooFewFor(metric, confidence, 0)?.required ?? (limitsAverage(part) ? MIN_AVERAGED : 1));
     if (sum(counts) < required)
       return `all runs together have ${sum(counts)} requests, and this requirement needs ${required}`;
     // An outage that random failures cause affects all requests until a repair, so these are not independent.

@@ -5,6 +5,7 @@ import {
   firstErrors,
   formatFaultLabel,
   formatInputError,
+  formatList,
   isDeepEqual,
   ok,
   unknownName,
@@ -61,15 +62,21 @@ export interface StudyCandidate {
 export interface QualityScenario {
   readonly name: string;
   readonly description?: string | undefined;
-  /** The environment, unless a candidate overrides it. */
-  readonly set: SweepSet;
-  /** Descriptions of the faults, and the duration of a run, for the first candidate. */
-  readonly faults: readonly string[];
-  readonly untilUs: number;
+  /** The conditions of the runs. There are several if the quality scenario has `overrides`. */
+  readonly variants: readonly Conditions[];
   readonly criteria: readonly Criterion[];
   /** The settings that make a run evaluate the criteria. See `criteriaOf`. */
   readonly evaluation: SweepSet;
   readonly maximized: readonly string[];
+}
+
+/** The environment and the stimulus that some candidates share. */
+interface Conditions {
+  readonly candidates: readonly string[];
+  readonly set: SweepSet;
+  /** Descriptions of the faults, and the duration of a run, for the first of the candidates. */
+  readonly faults: readonly string[];
+  readonly untilUs: number;
 }
 
 /** One candidate in one quality scenario. */
@@ -190,7 +197,17 @@ class Planner {
         set: this.#designOf(name).map(({ setting }) => setting),
         isAsWritten: this.#isAsWritten(name),
       })),
-      scenarios: planned[0]!.map((one) => one!.scenario),
+      scenarios: planned[0]!.map((first, at) => {
+        const groups = Map.groupBy(
+          planned.map((row) => row[at]!),
+          ({ override, scenario }) => JSON.stringify([override, scenario.variants[0]!.untilUs]),
+        );
+        const variants = Array.from(groups.values(), (cells) => {
+          const all = cells.flatMap(({ scenario }) => scenario.variants);
+          return { ...all[0]!, candidates: all.flatMap(({ candidates }) => candidates) };
+        });
+        return { ...first!.scenario, variants };
+      }),
       cells: planned.map((row) => row.map((one) => one!.cell)),
       warnings: Array.from(
         Map.groupBy(this.#warnings, ({ text }) => text),
@@ -252,7 +269,10 @@ class Planner {
   }
 
   /** Returns undefined if the cell is invalid. */
-  #planCell(candidate: string, name: string): { cell: StudyCell; scenario: QualityScenario } | undefined {
+  #planCell(
+    candidate: string,
+    name: string,
+  ): { cell: StudyCell; scenario: QualityScenario; override: object } | undefined {
     const quality = this.#study.scenarios[name]!;
     const override = Object.hasOwn(quality.overrides ?? {}, candidate) ? quality.overrides![candidate]! : {};
     const pathOf = (key: "with" | "faults"): Path =>
@@ -286,6 +306,17 @@ class Planner {
         text: `The candidate sets ${load.setting[0]}, so the designs may not get the same load.`,
         cell: where,
       });
+    for (const { setting } of settings) {
+      const path = this.#resolve(setting[0]);
+      const [before, after] = [this.#base, scenario].map(({ written }) =>
+        asRecord(valueAtPath(written, path)),
+      );
+      // The keys of `services` or `clients` are names, and another `program` has other options.
+      if (path.length !== 2 || after === undefined || before?.["program"] !== after["program"]) continue;
+      const dropped = Object.keys(before ?? {}).filter((key) => !Object.hasOwn(after, key));
+      const text = `${setting[0]} is replaced as a whole, so it loses its ${formatList(dropped)}. To keep them, set paths such as ${setting[0]}.${Object.keys(after)[0] ?? "KEY"}.`;
+      if (dropped.length > 0) this.#warnings.push({ text, cell: where });
+    }
     const unkeyed = findUnstatedKeys(scenario);
     if (unkeyed !== undefined) {
       const problem = `the effect of a cache or of shards depends on the number of keys, which is 1 by default. Set ${unkeyed}`;
@@ -304,14 +335,20 @@ class Planner {
     });
     return {
       cell: { set, perturbations },
+      override,
       scenario: {
         name,
         description: quality.description,
-        set: toSettingTexts(quality.with ?? {}),
-        faults: plannedFaults(scenario, "1").flatMap(({ disabled, text }) =>
-          disabled ? [] : formatFaultLabel(text),
-        ),
-        untilUs: scenario.untilUs,
+        variants: [
+          {
+            candidates: [candidate],
+            set: environment.map(({ setting }) => setting),
+            faults: plannedFaults(scenario, "1").flatMap(({ disabled, text }) =>
+              disabled ? [] : formatFaultLabel(text),
+            ),
+            untilUs: scenario.untilUs,
+          },
+        ],
         criteria,
         evaluation,
         maximized,
@@ -519,7 +556,7 @@ function evaluationOf(requirements: readonly string[], metrics: readonly string[
 /** The numbers that determine the size of a value: the rates of a load curve, or the durations of a distribution. */
 const SCALED_NUMBERS = [
   /(?:\d*\.)?\d+(?:e[+-]?\d+)?(?=\s*[A-Za-z]*\/\s*[\d.]*[a-zµ])/g,
-  /(?:\d*\.)?\d+(?:e[+-]?\d+)?(?=\s*(?:[µunm]?s|min|m|h|d)\b)/g,
+  /(?:\d+\.|(?<!\.)\.)?\d+(?:e[+-]?\d+)?(?=\s*(?:[µunm]?s|min|m|h|d)\b)/g,
   /^(?:\d*\.)?\d+(?:e[+-]?\d+)?(?=\s*(?:%|[A-Za-z]*B|[KMGT]i)?$)/g,
 ];
 

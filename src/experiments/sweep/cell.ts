@@ -289,7 +289,7 @@ export function errorOfMean({ metrics }: Cell, metric: string, confidence: numbe
   return tally.count === 0 ? Infinity : halfWidth(proportion(tally, confidence)!);
 }
 
-const PERCENTILE = /^(?:(?:read|write|cas)-)?latency p([\d.]+)(?= |$)/;
+const PERCENTILE = /^(?:(?:\w+-)?latency|staleness\S*) p([\d.]+)(?= |$)/;
 
 /**
  * Explains why a latency percentile cannot be estimated. `operations` is the mean number of successful requests per

@@ -121,7 +121,7 @@ function guaranteesSection({ doc, study }: ReportContext, results: readonly RunR
     "## Guarantees",
     ...(omitsClaims
       ? [
-          "The scenario's `claims` are not about the chosen design. For its requirements, see Trade-off study.",
+          "For the requirements of the chosen design, see Trade-off study. Any `claims` are about the scenario as written, so they are left out.",
         ]
       : []),
     checks.length + claims.length === 0
@@ -141,7 +141,7 @@ function failuresSection(
   const repeated = describeAssumptions(assumedSettings);
   const { report } = observed;
   const studied = (study?.plan.scenarios ?? [])
-    .filter((one) => one.faults.length > 0)
+    .filter(({ variants }) => variants.some(({ faults }) => faults.length > 0))
     .map(({ name }) => `"${name}"`);
   const faults = [...new Map(observed.faults.map((one) => [`${one.timeUs} ${one.text}`, one])).values()];
   const { seed } = results[0]!;

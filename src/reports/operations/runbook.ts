@@ -337,6 +337,9 @@ function symptomTable({ doc }: ReportContext, entry: Entry, entries: readonly En
 function helps(one: MitigationOutcome, baseline: MitigationOutcome): boolean {
   const gained = (one.recovered?.count ?? 0) - (baseline.recovered?.count ?? 0);
   if (gained < 0 || one.runs < baseline.runs) return false;
+  // More failures are a price worth paying only if the system would otherwise not recover.
+  const { count = 0, inconclusive = 0 } = baseline.recovered ?? {};
+  if (failsMore(one, baseline) && (one.recovered?.count ?? 0) - count - inconclusive <= 1) return false;
   const [time, usualTime] = [one.recoveryTimeUs, baseline.recoveryTimeUs];
   const [served, usual] = [one.availability, baseline.availability];
   const isFaster =
@@ -351,6 +354,20 @@ function helps(one: MitigationOutcome, baseline: MitigationOutcome): boolean {
   return gained > 1 || isFaster || servesMore;
 }
 
+function failsMore(
+  { availability: own }: MitigationOutcome,
+  { availability: usual }: MitigationOutcome,
+): boolean {
+  return (own?.high ?? own?.value ?? 1) < (usual?.low ?? usual?.value ?? 0);
+}
+
+/** Returns the mitigations that help, in the order of their ranking, but with those that fail more requests last. */
+function helpfulOf({ baseline, mitigations }: MitigationRanking): MitigationOutcome[] {
+  return mitigations
+    .filter((one) => helps(one, baseline!))
+    .sort((a, b) => Number(failsMore(a, baseline!)) - Number(failsMore(b, baseline!)));
+}
+
 /** Returns whether a mitigation would help if its inconclusive runs recovered. */
 function isUndecided(one: MitigationOutcome, baseline: MitigationOutcome): boolean {
   const { count = 0, inconclusive = 0 } = one.recovered ?? {};
@@ -360,7 +377,7 @@ function isUndecided(one: MitigationOutcome, baseline: MitigationOutcome): boole
 function firstAction({ actions, study }: Entry): string {
   if (actions === undefined) return "Unknown";
   const { baseline, mitigations } = actions.ranking;
-  const best = mitigations.find((one) => helps(one, baseline!));
+  const [best] = helpfulOf(actions.ranking);
   if (best === undefined && mitigations.some((one) => isUndecided(one, baseline!)))
     return "Unknown; the runs are too short to show a recovery";
   if (best === undefined)
@@ -378,7 +395,7 @@ function mitigationTable(
 ): string[] {
   const { baseline, mitigations, timesUs } = ranking;
   if (baseline === undefined || mitigations.length === 0) return [`No standard ${noun} applies.`];
-  const helpful = mitigations.filter((one) => helps(one, baseline));
+  const helpful = helpfulOf(ranking);
   const link = (text: string, one: MitigationOutcome): string =>
     doc.link(text, { set: [...set, ...one.set], seed: "1", atUs: timesUs.at(-1) ?? 0 });
   const columns = mitigationColumns(ranking).filter(([key]) => key !== "latency");
@@ -396,12 +413,11 @@ function mitigationTable(
   const names = (label: string, group: readonly MitigationOutcome[]): string[] =>
     group.length === 0 ? [] : [`${label}: ${group.map((one) => link(one.name, one)).join("; ")}.`];
   const rest = mitigations.filter((one) => !helpful.includes(one));
-  const floor = baseline.availability?.low ?? baseline.availability?.value ?? 0;
-  const worse = rest.filter(({ availability }) => (availability?.high ?? availability?.value ?? 1) < floor);
+  const worse = rest.filter((one) => failsMore(one, baseline));
   const open = rest.filter((one) => !worse.includes(one) && isUndecided(one, baseline));
   const postponed = helpful.slice(0, MAX_MITIGATIONS).filter(({ isPostponed }) => isPostponed);
   return [
-    `${timing} ${helpful.length === 0 ? `None of those tried is shown to help.` : "Those with which more runs recover come first; overlapping intervals are ties."}`,
+    `${timing} ${helpful.length === 0 ? `None of those tried is shown to help.` : "Those with which more runs recover come first, unless more requests fail. Overlapping intervals are ties."}`,
     ...(helpful.length === 0
       ? []
       : table([capitalize(noun), ...columns.map(([, heading]) => heading)], rows)),

@@ -132,7 +132,10 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
   };
   return [
     "## Summary",
-    doc.cite(headline(groups[0]!, runs), run),
+    doc.cite(headline(groups[0]!, runs), run) +
+      (all.length > 1
+        ? ` The tables below also cover the other client ${all.length > 2 ? "groups" : "group"}.`
+        : ""),
     ...describedDesign(context, "This report describes"),
     ...doc.figure(chart, "by the time at which they complete", run),
     "## Attainment",

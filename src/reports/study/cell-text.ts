@@ -106,17 +106,24 @@ export function columnLabel({ plan }: StudyResult, column: StudyColumn, text = c
   return plan.scenarios.length === 1 ? text : `${text} in "${plan.scenarios[column.scenario]!.name}"`;
 }
 
-/** Returns the description of a quality scenario, or else its settings and faults. */
-export function describeScenario({
-  description,
-  set,
-  faults,
-  untilUs,
-}: StudyPlan["scenarios"][number]): string {
-  const conditions = [...set.map((setting) => setting.join(": ")), ...faults];
-  const text =
-    description ?? (conditions.length === 0 ? "No changes or faults." : `${formatList(conditions, "; ")}.`);
-  return `${text} Each run lasts ${formatTime(untilUs)}.`;
+/** Returns the description of a quality scenario, and its settings and faults unless that covers all candidates. */
+export function describeScenario({ description, variants }: StudyPlan["scenarios"][number]): string {
+  const isShared = variants.length === 1;
+  const durations = Array.from(new Set(variants.map(({ untilUs }) => formatTime(untilUs))));
+  const details = (isShared && description !== undefined ? [] : variants).map(
+    ({ candidates, set, faults, untilUs }) => {
+      const conditions = [
+        ...set.map((setting) => setting.join(": ")),
+        ...faults,
+        ...(durations.length > 1 ? [`runs of ${formatTime(untilUs)}`] : []),
+      ];
+      const text = conditions.length === 0 ? "No changes or faults." : `${formatList(conditions, "; ")}.`;
+      return isShared ? text : `For ${formatList(candidates.map((name) => `"${name}"`))}: ${text}`;
+    },
+  );
+  return [description ?? [], details, durations.length > 1 ? [] : `Each run lasts ${durations[0]!}.`]
+    .flat()
+    .join(" ");
 }
 
 /** States the number of runs and the confidence level. */

@@ -161,7 +161,13 @@ function describePoint(result: StudyResult, point: SensitivityPoint): PointFindi
     const label = columnLabel(result, column, isBinary(column) ? column.label : column.metric);
     const change = values === undefined ? "" : ` as it goes from ${values[0]} to ${values[1]}`;
     const strength = elasticity === undefined ? "" : ` Elasticity: ${formatElasticity(elasticity)}.`;
-    const text = `${isBetter ? "Improves" : "Worsens"} ${label}: ${from!} → ${to!}${change}.${strength}`;
+    const isConfounded =
+      point.kind === "decision" &&
+      !result.plan.scenarios[column.scenario]!.variants.some((variant) =>
+        [candidate, point.reference].every((index) => variant.candidates.includes(candidates[index]!.name)),
+      );
+    const caveat = isConfounded ? " The two ran under different conditions, which can be the cause." : "";
+    const text = `${isBetter ? "Improves" : "Worsens"} ${label}: ${from!} → ${to!}${change}.${strength}${caveat}`;
     return { candidate, isBetter, elasticity, text, run: runAfter(result, point, effect) };
   });
   return {

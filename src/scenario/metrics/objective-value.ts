@@ -29,13 +29,14 @@ import {
 import { latencyBreakdownMetrics, outcomesOfRun } from "./operation-metrics.ts";
 import { NO_HISTORY } from "../evaluate/checks.ts";
 import { requiresHistory, type MetricRequest } from "./metric-request.ts";
-import type { Bounds, RunView } from "./metric.ts";
+import { partOf, type Bounds, type RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./slo-metrics.ts";
-import { countOverdue, exceedsUnserved } from "./overdue.ts";
+import { countOverdue, countStalled, exceedsUnserved } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
 import { requestLog } from "./request-log.ts";
 import { gaugeOf, programMetrics } from "./metric-names.ts";
 import { hasCacheMisses, measureAt } from "./sampled-metrics.ts";
+import { describeStrandedUpdate } from "./stores/discarded-writes.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:read-|write-|cas-)?latency) (.+)$/;
@@ -396,7 +397,7 @@ export interface Measurement {
   readonly note?: string;
   /** A trend at the end of the run, because of which a longer run could give another value. */
   readonly transient?: string;
-  /** The number of requests that a latency or availability is computed from. */
+  /** The number of requests that a statistic or a fraction of requests is computed from. */
   readonly requests?: number;
 }
 
@@ -423,22 +424,29 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
       value: null,
       note: `${scaling}. Use a longer run, and select its typical part with from and to`,
     };
+  const requests = coverage?.covered ?? sampleSizeOf(request, run);
   const transient = findTransient(request, objective, run);
-  const growth = transient && findUnboundedGrowth(request, run);
+  const growth =
+    (transient && findUnboundedGrowth(request, run)) ??
+    (request.name === "discarded-writes" && value === 0
+      ? describeStrandedUpdate(viewOf(request, run))
+      : undefined);
   // The backlog may be harmless, such as the abandoned requests at a paused replica, so it gives only a bound.
   if (growth && value !== null)
     return {
       value,
       bounds: [value, Infinity],
       note: growth,
-      ...(coverage && { requests: coverage.covered }),
+      ...(requests !== undefined && { requests }),
     };
   const range = isOpen && value !== Infinity ? computeBounds(request, value, run) : undefined;
   const ends = range ? [range.low, range.high] : [value ?? 0, bestCase ?? value ?? 0];
   const omission =
-    value === null || coverage === undefined
+    value === null
       ? undefined
-      : findOmission({ request, bounded }, value, coverage, run);
+      : coverage === undefined
+        ? findUncountedCalls({ request, bounded }, requests ?? 0, run)
+        : findOmission({ request, bounded }, value, coverage, run);
   if (omission !== undefined) ends.push(omission.worst);
   const note =
     text ?? objective.note ?? omission?.note ?? (value === null ? whyMissing(request, run) : undefined);
@@ -447,8 +455,47 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
     ...(new Set(ends).size > 1 && { bounds: [Math.min(...ends), Math.max(...ends)] }),
     ...(note !== undefined && { note }),
     ...(transient !== undefined && { transient }),
-    ...(coverage && { requests: coverage.covered }),
+    ...(requests !== undefined && { requests }),
   };
+}
+
+/** For each kind of metric without a `coverage`, the metrics whose sum is the size of its sample. */
+const SAMPLE_SIZES: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^server-(latency |error|degraded)/, ["server-requests"]],
+  [/^call-(latency |error|degraded)/, ["calls"]],
+  [/^(stale-reads|fresh-reads|staleness|resurrected-keys)/, ["reads-ok"]],
+  [/^(degraded-rate|discarded-writes)$/, ["operations-ok"]],
+  [/^hit-ratio$/, ["cache-hits", "cache-misses"]],
+];
+
+function sampleSizeOf(request: MetricRequest, run: RunView): number | undefined {
+  const [, names] = SAMPLE_SIZES.find(([pattern]) => pattern.test(request.name)) ?? [];
+  return names && sum(names.map((name) => computeMetric({ ...request, name }, run) ?? 0));
+}
+
+/**
+ * Returns the worst case of a metric of calls or of requests at servers. These count only the requests that have ended,
+ * and a latency only the successful ones. Returns undefined if the others are too few to matter.
+ *
+ * @param ended - The number of requests that have ended.
+ */
+function findUncountedCalls(
+  { request, bounded }: Objective,
+  ended: number,
+  run: RunView,
+): { worst: number; note: string } | undefined {
+  const [, side, statistic] = /^(server|call)-(?:latency (.+)|error-rate)$/.exec(request.name) ?? [];
+  if (side === undefined) return undefined;
+  const errors = computeMetric({ ...request, name: `${side}-errors` }, run) ?? 0;
+  const { fromUs = 0, toUs = Infinity } = request;
+  const stalled = countStalled(partOf(run, { fromUs, toUs }));
+  const waiting = `it omits about ${pluralize(stalled, "client request")} that had not completed`;
+  if (statistic === undefined)
+    return stalled === 0 ? undefined : { worst: (errors + stalled) / (ended + stalled), note: waiting };
+  const failed = bounded.some(({ name }) => name === AVAILABILITY) ? 0 : errors;
+  if (!exceedsUnserved(statistic, ended - errors, failed + stalled)) return undefined;
+  const failing = `it omits ${pluralize(failed, "failed request")}. To allow failures, require a minimum availability`;
+  return { worst: Infinity, note: stalled > failed ? waiting : failing };
 }
 
 /**

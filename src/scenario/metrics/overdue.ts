@@ -10,6 +10,7 @@ import {
   REQUEST_BIN_US,
   sumBins,
   type RequestSeries,
+  inFlightAt,
   inFlightStarts,
 } from "../../metrics/index.ts";
 import type { RunView } from "./metric.ts";
@@ -31,6 +32,20 @@ export function countOverdue(view: RunView, f?: string): number {
   return seriesOf(view, f).reduce((sum, series) => {
     const ageUs = Math.max(MIN_OVERDUE_US, 1.5 * longestDurationUs(series)) + REQUEST_BIN_US;
     return sum + countInFlight(series.byStart, fromUs, Math.min(untilUs, whole.untilUs - ageUs));
+  }, 0);
+}
+
+/**
+ * Counts the requests in flight at the end of a view that exceed the usual number. By Little's law, that number is the
+ * total latency of the completed requests, divided by the time span.
+ */
+export function countStalled(view: RunView): number {
+  const { fromUs, untilUs } = view;
+  return seriesOf(view, undefined).reduce((sum, series) => {
+    const usual = sumBins(series.byEnd, fromUs, untilUs).latencyUs / (untilUs - fromUs);
+    const excess = inFlightAt(series, [untilUs])[0]! - usual;
+    // With Poisson arrivals, the number in flight has a variance equal to its mean.
+    return sum + (excess > 4 * Math.sqrt(usual + 1) ? Math.round(excess) : 0);
   }, 0);
 }
 

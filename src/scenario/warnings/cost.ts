@@ -97,7 +97,12 @@ export function findUnbilledTraffic(topology: Topology): string | undefined {
   const { prices = {} } = topology.scenario.document;
   if ((prices.crossZoneGB ?? prices.crossRegionGB) === undefined) return undefined;
   const unplaced = linksOf(topology)
-    .filter(({ from, pairs }) => isSystem(from) && pairs.some((pair) => isUndetermined(...pair, prices)))
+    // Clients without a location are outside the system, and so is their traffic.
+    .filter(({ from, pairs }) =>
+      pairs.some(([one, other]) =>
+        isSystem(from) ? isUndetermined(one, other, prices) : isPlaced(one) && !isPlaced(other),
+      ),
+    )
     .map(({ from, to }) =>
       from === to ? `within ${nameOf(to)}` : `between ${nameOf(from)} and ${nameOf(to)}`,
     );
@@ -130,6 +135,8 @@ function trafficWarnings(prices: Prices, topology: Topology): string[] {
       `\`prices\`: the cost of traffic assumes messages of about 100 bytes for ${namesOf(unsized, systems)}. State \`requestSize\` and \`responseSize\` for a service, and \`valueSize\` for a store.`,
   ].filter((warning) => warning !== false);
 }
+
+const isPlaced = ({ zone, region }: Location): boolean => (zone ?? region) !== undefined;
 
 /** Returns whether the scenario leaves open if a priced boundary lies between two nodes. */
 function isUndetermined(one: Location, other: Location, { crossZoneGB }: Prices): boolean {

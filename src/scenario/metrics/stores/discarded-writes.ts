@@ -8,7 +8,12 @@ import {
 } from "../../evaluate/missing-updates.ts";
 import { publishedTo } from "../../topology/published-stores.ts";
 import { entrySystemLookup, updatedEntrySystems } from "../../evaluate/store-histories.ts";
-import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../../evaluate/store-logs.ts";
+import {
+  describeSplitBrain,
+  logOf,
+  receiptsFromLog,
+  receiptsFromTimestamps,
+} from "../../evaluate/store-logs.ts";
 import { reachableStores, writtenStores } from "../../topology/reachability.ts";
 import { calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
 import {
@@ -93,6 +98,27 @@ function whyIncomplete(view: RunView): string | undefined {
     describeSplitBrain(stores, cluster) ??
     (hasDrops ? describeUnloggedStore(stores) : undefined) ??
     describeDoubtfulWrite(view, stores.filter(keepsLatestWrite))
+  );
+}
+
+/** Describes an acknowledged update that only stopped replicas have. A failover after the run can discard it. */
+export function describeStrandedUpdate(view: RunView): string | undefined {
+  const logged = reachedStores(view).filter(({ program }) => program.store?.log !== undefined);
+  if (logged.every(({ status }) => status === "up")) return undefined;
+  const byStore = Map.groupBy(logged, ({ spec }) => spec.group);
+  const stranded = traceStores({ ...view, ...view.whole }).find(({ store, received }) => {
+    const running = byStore.get(store.spec.group)?.filter(({ status }) => status === "up");
+    const kept = new Set(running?.flatMap((node) => logOf(node)?.map((entry) => entry?.operationId)));
+    return (
+      running !== undefined &&
+      view.operations.some(
+        ({ index, f, type }) => f !== "read" && type === "ok" && received.has(index) && !kept.has(index),
+      )
+    );
+  });
+  return (
+    stranded &&
+    "only replicas that are down or paused at the end have some acknowledged updates, so the run does not show whether these survive a failover. Increase run.until"
   );
 }
 
