@@ -105,6 +105,7 @@ export {
   type SkippedFaultEntry,
   type SkippedFault,
 } from "./evaluate/skipped-faults.ts";
+export { migrateSetting } from "./migrate/migrate.ts";
 export { migrateGaugeName } from "./migrate/v1-names.ts";
 export { defaultAt } from "./schema/json-schema.ts";
 export { findParam } from "./migrate/v1-params.ts";

@@ -513,6 +513,10 @@ it.each([
     "candidates: { a: { services.s.replicas: many } }\n  minimize: latency mean",
     /^s.yaml:10:22: .*\("a" in "normal"\)/,
   ],
+  [
+    "candidates: { a: { clients.users.operations: many } }\n  minimize: latency mean",
+    /^s.yaml:10:22: expected a whole number/,
+  ],
   ["require: [metric(availability) > 99%, metric(latncy p99) < 1s]", /^s.yaml:10:41: unknown metric/],
   ["require: p99 < 200ms", /must refer to a metric or a check/],
   [

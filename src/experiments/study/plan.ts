@@ -20,6 +20,7 @@ import {
   findSettingConflicts,
   formatPath,
   locatePath,
+  migrateSetting,
   parsePath,
   plannedFaults,
   programs,
@@ -442,9 +443,11 @@ class Planner {
     if (parsed.ok) return parsed.value;
     const values = ` (with ${set.map((one) => one.join("=")).join(" ")})`;
     for (const error of parsed.error) {
-      const cause = all.findLast(({ setting: [name] }) =>
-        [name, formatPath(this.#resolve(name))].some((key) => error.file.startsWith(`--set ${key}=`)),
-      );
+      const cause = all.findLast(({ setting }) => {
+        const [migrated] = migrateSetting(setting, this.#base.written);
+        const keys = [setting[0], formatPath(this.#resolve(migrated))];
+        return keys.some((key) => error.file.startsWith(`--set ${key}=`));
+      });
       const problem = error.problem.replace(values, "");
       this.#report({ ...error, ...(cause && this.#locate(cause.at)), problem }, where);
     }
