@@ -100,6 +100,13 @@ assumptions:
   expect(text).not.toContain("clients.users.policy.timeout");
 });
 
+it.each(["capacity", "slo", "design"])("the %s report rejects an invalid study", async (format) => {
+  const study = "study: { candidates: { a: { services.api.replica: 2 } }, minimize: latency mean }";
+  await expect(reportOf(format, sourceOf(`title: Typo${SERVICE}${study}`))).rejects.toMatchObject({
+    errors: [{ file: "design.yaml", line: 8, column: 29, nearest: "services.api.replicas" }],
+  });
+});
+
 describe("HTML", () => {
   const tagsOf = (html: string): string[] => [...new Set(html.match(/(?<=<)[a-z]\w*/gi))].sort();
   const attack =

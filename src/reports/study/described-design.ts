@@ -19,7 +19,12 @@ export async function withDecision(asWritten: ReportContext): Promise<ReportCont
   };
 }
 
-/** Returns the plan of the scenario's study, or undefined if it has no valid one. */
+/**
+ * Returns the plan of the scenario's study. Returns undefined if there is no study, if this is one of its runs, or if
+ * it conflicts only with `--set`. Those errors have no position in the file.
+ *
+ * @throws InvalidInputError if the study is invalid.
+ */
 async function studyPlanOf({ subject, host }: ReportContext): Promise<StudyPlan | undefined> {
   try {
     const [plan] = await runAll(
@@ -30,7 +35,7 @@ async function studyPlanOf({ subject, host }: ReportContext): Promise<StudyPlan 
     );
     return plan as StudyPlan;
   } catch (error) {
-    if (error instanceof InvalidInputError) return undefined;
+    if (error instanceof InvalidInputError && error.errors.every(({ line }) => line === 0)) return undefined;
     throw error;
   }
 }

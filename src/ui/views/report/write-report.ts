@@ -1,6 +1,6 @@
 /** Writes a report on the open run in Web Workers, and packs it for a download. */
 import { strToU8, zipSync } from "fflate";
-import { InvalidInputError } from "../../../base/index.ts";
+import { formatInputError, InvalidInputError } from "../../../base/index.ts";
 import { runExperiment, type ExperimentProgress } from "../../../experiments/index.ts";
 import {
   observeRun,
@@ -57,7 +57,11 @@ export async function writeInWorkers(
     onProgress({ written: { ...report, subject } });
   } catch (error) {
     if (!(error instanceof InvalidInputError)) throw error;
-    onProgress({ problems: error.errors.map(({ problem }) => problem) });
+    onProgress({
+      problems: error.errors.map((one) =>
+        one.line > 0 ? formatInputError(one).split("\n", 1)[0]! : one.problem,
+      ),
+    });
   }
 }
 
