@@ -3,6 +3,8 @@ import {
   describeAssumptions,
   ENGINE,
   NO_EFFECT,
+  readYaml,
+  valueAtPath,
   type AssumedSetting,
   type Param,
 } from "../scenario/index.ts";
@@ -85,6 +87,13 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     write: (context) => writeDesign(context, designParts()),
   },
 ];
+
+/** A study defaults to its result. Any other scenario, including one run of a study, defaults to a postmortem. */
+export function defaultFormatOf(scenarioText: string): string {
+  const yaml = readYaml(scenarioText, "scenario");
+  const has = (...path: string[]): boolean => yaml.ok && valueAtPath(yaml.value.data, path) !== undefined;
+  return has("study") && !has("study", "cell") ? "tradeoffs" : "postmortem";
+}
 
 function designParts(): ReportFormat[] {
   return REPORT_FORMATS.filter(({ isPartOfDesign }) => isPartOfDesign);

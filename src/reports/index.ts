@@ -6,7 +6,7 @@ export {
   type ReportOptions,
 } from "./context.ts";
 export { prose, type Report, type ReportSubject } from "./document.ts";
-export { REPORT_FORMATS, writeReport } from "./formats.ts";
+export { defaultFormatOf, REPORT_FORMATS, writeReport } from "./formats.ts";
 export { picturesOf, toHtml, type Picture } from "./html.ts";
 export { observeRun, type ObservedRun, type ObservedSource } from "./observe-run.ts";
 export * from "./study/cell-text.ts";

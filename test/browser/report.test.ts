@@ -97,3 +97,11 @@ browserTest("the Report tab reports a worker that dies without an error", async 
   await page.getByRole("button", { name: "Resume" }).click();
   await page.getByRole("button", { name: "Cancel" }).waitFor();
 });
+
+browserTest("the Report tab of a study defaults to the study's result", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/run/studies/checkout?workspace=report");
+  await page.getByRole("heading", { name: /^Trade-off study: / }).waitFor();
+  await page.getByRole("combobox", { name: "Format" }).selectOption("postmortem");
+  await page.waitForURL(/report=postmortem/);
+  expect(problems).toEqual([]);
+});

@@ -37,7 +37,7 @@ export interface ViewState {
    * - a model name: the map is open and selects that model.
    */
   readonly models?: string | undefined;
-  /** The format that the Report tab shows, and its options, as in `RunUrlParams`. Default: the first format. */
+  /** The format that the Report tab shows, and its options, as in `RunUrlParams`. The default depends on the scenario. */
   readonly report?: string | undefined;
   /** The step that the Lesson tab shows. Default: the first. */
   readonly step?: LessonStep | undefined;

@@ -1,6 +1,7 @@
 import { useMemo, useState, type ReactNode } from "react";
 import { hashValue, withoutKeys } from "../../../base/index.ts";
 import {
+  defaultFormatOf,
   picturesOf,
   prose,
   REPORT_FORMATS,
@@ -59,9 +60,10 @@ export function ReportTab(): ReactNode {
 }
 
 function ChosenReport({ info }: { readonly info: RunInfo }): ReactNode {
-  const { format, options } = parseChoice(useView((state) => state.report));
+  const fallback = useMemo(() => defaultFormatOf(info.text), [info.text]);
+  const { format, options } = parseChoice(useView((state) => state.report) || fallback);
   const choice = formatChoice(format.name, options);
-  const key = hashValue([info.text, info.seed, ...(choice === undefined ? [] : [choice])]);
+  const key = hashValue([info.text, info.seed, ...(choice === "postmortem" ? [] : [choice])]);
   const experiment = useExperiment(["report", key, info.fileName], NOT_STARTED, (pool, onProgress) =>
     writeInWorkers(format, options, info, runNow().source?.text, pool, onProgress),
   );
@@ -107,8 +109,8 @@ interface Choice {
   readonly options: ReportOptions;
 }
 
-/** Parses `ViewState.report`. Like an unknown tab, an unknown format falls back to the default. */
-function parseChoice(text = ""): Choice {
+/** Parses `ViewState.report`. An unknown format falls back to the first one. */
+function parseChoice(text: string): Choice {
   const [name, ...settings] = text.split(";");
   const format = REPORT_FORMATS.find((one) => one.name === name) ?? REPORT_FORMATS[0]!;
   const valueOf = (option: string): string | undefined =>
@@ -116,11 +118,9 @@ function parseChoice(text = ""): Choice {
   return { format, options: Object.fromEntries(format.options?.map((one) => [one, valueOf(one)]) ?? []) };
 }
 
-/** Returns undefined for the default. */
-function formatChoice(name: string, options: ReportOptions): string | undefined {
+function formatChoice(name: string, options: ReportOptions): string {
   const settings = Object.entries(options).flatMap(([option, value]) => (value ? `${option}=${value}` : []));
-  const text = [name, ...settings].join(";");
-  return text === REPORT_FORMATS[0]!.name ? undefined : text;
+  return [name, ...settings].join(";");
 }
 
 function Chooser({ format, options }: Choice): ReactNode {
