@@ -522,3 +522,22 @@ browserTest("a projector shows outcomes and every lock of a transaction", async 
   const bars = page.locator(".history-lane", { hasText: "lock on ann" }).locator(".history-bar text");
   await expect.poll(() => bars.allTextContents()).toEqual(["shared (ben)", "+ ann", "exclusive (ann)"]);
 });
+
+for (const [hash, format] of [
+  ["#/run/studies/checkout?workspace=report&report=adr", "adr"],
+  ["#/run/consensus/leader-partition?workspace=report", "postmortem"],
+] as const)
+  browserTest(`a class link reopens the ${format} that the teacher saw`, async ({ openPage }) => {
+    const { page } = await openPage(hash);
+    await page.getByRole("article", { name: "Report" }).waitFor();
+    const copy = (await openShare(page)).getByRole("button", { name: "Copy link for a class" });
+    const { page: student, problems } = await openPage(new URL((await copy.getAttribute("title"))!).hash);
+    await student.getByRole("article", { name: "Report" }).waitFor();
+    await student.getByText("Prepared for a class").waitFor();
+    await openTab(student, "Run");
+    await until("the URL has the Run tab", async () => !student.url().includes("workspace=report"));
+    await student.reload();
+    await openTab(student, "Report");
+    expect(await student.getByRole("combobox", { name: "Format" }).inputValue()).toBe(format);
+    expect(problems).toEqual([]);
+  });

@@ -23,6 +23,7 @@ const RunProgress = onDemand(
 function useAvailableTabs(): readonly BarTab[] {
   const isLesson = useLesson(hasLesson);
   const isClassMode = useView((state) => state.hide !== undefined);
+  const hasReport = useView((state) => state.report !== undefined);
   const hidesLesson = useIsHidden("lesson");
   const isReadOnly = useIsHidden("changes");
   // The other tabs would give away the answer that the teacher collects.
@@ -31,7 +32,8 @@ function useAvailableTabs(): readonly BarTab[] {
     ...(isLesson && !hidesLesson ? (["lesson"] as const) : []),
     "run",
     ...(isReadOnly ? [] : (["edit"] as const)),
-    ...(isClassMode ? [] : (["compare", "experiments", "report"] as const)),
+    ...(isClassMode ? [] : (["compare", "experiments"] as const)),
+    ...(isClassMode && !hasReport ? [] : (["report"] as const)),
   ];
 }
 

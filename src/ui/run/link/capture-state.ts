@@ -146,11 +146,12 @@ function formatSelection(selection: Selection, nodes: readonly string[]): string
 
 /** Returns a copy of a link's state that opens the run at time 0 in the same tab, with the default view settings. */
 export function resetLinkPosition(state: LinkState): LinkState {
-  const { workspace } = state.position.view;
+  const { workspace, report } = state.position.view;
   const { compared } = state.position;
   const view = {
     ...DEFAULT_SAVED_VIEW,
     ...(workspace === undefined ? {} : { workspace }),
+    ...(report === undefined ? {} : { report }),
   };
   const position = { event: -1, timeUs: 0, selection: defaultSelection(), view };
   return { ...state, position: compared === undefined ? position : { ...position, compared } };

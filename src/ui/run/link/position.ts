@@ -36,7 +36,8 @@ export function capturePosition(): RunPosition {
     fromUs: isFollowing ? 0 : fromUs,
     spanUs,
     ...(models === undefined ? {} : { models }),
-    ...(report === undefined || workspace !== "report" ? {} : { report }),
+    // In class mode, `report` also makes the Report tab available, so it is kept in the other tabs.
+    ...(report === undefined || (workspace !== "report" && hide === undefined) ? {} : { report }),
     ...(step === undefined || workspace !== "lesson" ? {} : { step }),
     ...(course === undefined ? {} : { course }),
     ...(hide === undefined ? {} : { hide }),

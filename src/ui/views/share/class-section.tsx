@@ -36,7 +36,10 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
   const info = runNow().info!;
   const key = editedFileName(info.file, 0, []);
   const { hidden: withheld, group } = useClassSettings((all) => all[key] ?? DEFAULTS);
-  const offersLesson = useLesson(isLessonOpen);
+  const isLesson = useLesson(isLessonOpen);
+  // A report answers the lesson's question, so a link to a report omits the lesson.
+  const omitsLesson = isLesson && state.position.view.workspace === "report";
+  const offersLesson = isLesson && !omitsLesson;
   const permissions = PERMISSIONS.filter(([name]) => name !== "lesson" || offersLesson);
   const hidden = useMemo(
     () => withheld.filter((name) => name !== "lesson" || offersLesson),
@@ -64,8 +67,23 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
     const needsBranches = shared.run.branches.length > 0 || (info.pair !== undefined && !hasLesson);
     const hide =
       !hasBranches && needsBranches && hidden.includes("changes") ? [...hidden, "branches"] : hidden;
-    return prepare(startsAtPlayhead ? shared : resetLinkPosition(shared), hide.join(" "), group.trim());
-  }, [state, info, original, keepsChanges, startsAtPlayhead, hasBranches, hasLesson, hidden, group]);
+    return prepare(
+      startsAtPlayhead ? shared : resetLinkPosition(shared),
+      [...hide, ...(omitsLesson ? ["lesson"] : [])].join(" "),
+      group.trim(),
+    );
+  }, [
+    state,
+    info,
+    original,
+    keepsChanges,
+    startsAtPlayhead,
+    hasBranches,
+    hasLesson,
+    omitsLesson,
+    hidden,
+    group,
+  ]);
   return (
     <section>
       <h3>For a class</h3>
@@ -128,6 +146,8 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
   const view = {
     ...start.position.view,
     ...(isTaught && start.position.view.workspace !== "lesson" && { workspace: undefined }),
+    // Students get the Report tab only if the link has a format. An empty one selects the default.
+    report: start.position.view.workspace === "report" ? (start.position.view.report ?? "") : undefined,
     step: undefined,
     course,
     hide,
