@@ -26,8 +26,17 @@ browserTest("a study computes the same result as Node, and a cell opens its runs
   await until("the run is the one that was measured", async () =>
     (await fingerprintOf(page)).includes(fingerprints[1]!),
   );
-  await page.evaluate(() => void (location.hash += "&workspace=report&report=adr"));
+  await page.goBack();
+  await page.getByRole("button", { name: "Open seed 2" }).click();
+  await waitForRun(page);
+  await page.evaluate(() => void (location.hash += "&workspace=report"));
+  const format = page.getByRole("combobox", { name: "Format" });
+  expect(await format.inputValue()).toBe("postmortem");
+  await format.selectOption("adr");
   await page.getByText(/this is one run of a study \(services in normal\)/).waitFor();
+  await page.getByRole("button", { name: "Back to the study" }).click();
+  await cell.and(page.locator(":focus")).waitFor();
+  expect(page.url()).toContain("seeds=3");
   expect(problems).toEqual([]);
 });
 

@@ -8,7 +8,7 @@ import { useTheme } from "../../shared/theme/theme-store.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
 import { isBuiltIn } from "../../views/common/exercise-state.ts";
 import { closeMap } from "../../views/consistency-map/open-map.ts";
-import { openExperiment } from "../../views/experiments/open-experiment.ts";
+import { openExperiment, openStudy } from "../../views/experiments/open-experiment.ts";
 import { setShareOpen } from "../../views/share/share-store.ts";
 import { WorkspaceBar, type BarTab } from "../../views/workspace/workspace-bar.tsx";
 
@@ -50,6 +50,7 @@ export function RunBar(): ReactNode {
   const file = useRun((state) => state.info?.file);
   const isReady = useRun((state) => state.info !== undefined && state.phase === "ready");
   const isClassMode = useView((state) => state.hide !== undefined);
+  const isOfStudy = useRun(({ info }) => info?.set.some(([path]) => path === "study.cell") === true);
   const tabs = useAvailableTabs();
   const current = useWorkspaceTab();
   return (
@@ -62,6 +63,7 @@ export function RunBar(): ReactNode {
       onSelect={selectTab}
       status={<Result isInLesson={current === "lesson"} />}
     >
+      {isOfStudy && !isClassMode && <OutlineButton onClick={openStudy}>Back to the study</OutlineButton>}
       {isReady && !isClassMode && <OutlineButton onClick={() => setShareOpen(true)}>Share</OutlineButton>}
     </WorkspaceBar>
   );

@@ -1,5 +1,5 @@
-import { useState, type ReactNode } from "react";
-import { checksOf, type StudyResult } from "../../../experiments/index.ts";
+import { useEffect, useRef, useState, type ReactNode } from "react";
+import { checksOf, type StudyPlan, type StudyResult } from "../../../experiments/index.ts";
 import {
   describeScenario,
   formatObservation,
@@ -27,6 +27,11 @@ const VERDICT_LABELS = { valid: "Meets all", invalid: "Misses some", unknown: "U
 /** The number of runs that a cell lists, worst first. */
 const MAX_LISTED_RUNS = 100;
 
+type Cell = Omit<CellProps, "result">;
+
+/** The cell from which the user has opened a run. It is selected and focused again when they return. */
+const leftFrom = new WeakMap<StudyPlan, Cell>();
+
 /** Shows every candidate in every quality scenario, and the runs of the selected cell below its row. */
 export function StudyMatrix({
   result,
@@ -36,11 +41,22 @@ export function StudyMatrix({
   readonly open: OpenRun;
 }): ReactNode {
   const { plan, candidates, columns } = result;
-  const [selected, setSelected] = useState<Omit<CellProps, "result">>();
+  const [selected, setSelected] = useState(leftFrom.get(plan));
+  const table = useRef<HTMLTableElement>(null);
+  useEffect(() => {
+    if (!leftFrom.delete(plan)) return;
+    const button = table.current!.querySelector<HTMLElement>('[aria-expanded="true"]');
+    button?.focus();
+    button?.scrollIntoView({ block: "center" });
+  }, [plan]);
+  const openFromCell: OpenRun = (run, description) => {
+    leftFrom.set(plan, selected!);
+    open(run, description);
+  };
   const hasRequirements = columns.some(({ isRequired }) => isRequired);
   return (
     <section className="study-scroll" aria-label="Results">
-      <table className="study-matrix">
+      <table ref={table} className="study-matrix">
         <thead>
           <tr>
             <th scope="col">Candidate</th>
@@ -79,7 +95,7 @@ export function StudyMatrix({
             {selected?.candidate === candidate && (
               <tr>
                 <td className="study-runs" colSpan={plan.scenarios.length + 1}>
-                  <CellRuns {...{ result, open }} {...selected} />
+                  <CellRuns result={result} open={openFromCell} {...selected} />
                 </td>
               </tr>
             )}

@@ -21,6 +21,7 @@ import { docHash, withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { commandLine } from "../../views/experiments/command-line.ts";
+import { rememberStudy } from "../../views/experiments/experiment-memory.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command } from "../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
@@ -73,8 +74,10 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
   const { result, progress } = experiment.results;
   const findings = useMemo(() => result && findingsOf(result), [result]);
   const isDone = experiment.phase === "done";
-  const open: OpenRun = (run, description) =>
+  const open: OpenRun = (run, description) => {
+    rememberStudy(from.source.text, location.hash);
     void from.hashOf(run.set, run.seed).then((hash) => visitRun(hash, description));
+  };
   const openReport = async (): Promise<void> =>
     goTo(
       `${withWorkspaceTab(await from.hashOf([]), "report")}&report=adr${seeds === undefined ? "" : encodeURIComponent(`;seeds=${seeds}`)}`,

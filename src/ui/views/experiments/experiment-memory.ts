@@ -79,3 +79,9 @@ export function experimentHash(scenario: ScenarioRef, kind = recall(scenario).la
 
 /** The safe load that the last recovery threshold search found, and the scenario text that it applies to. */
 export const useSafeLoad = create(() => ({ text: "", perSecond: 0 }));
+
+/** Records the URL fragment of a study under its scenario's text, which all of its runs share. */
+export const rememberStudy = (text: string, hash: string): void =>
+  remember({ of: text }, { hashes: { study: hash } });
+
+export const recallStudy = (text: string): string | undefined => recall({ of: text }).hashes?.study;

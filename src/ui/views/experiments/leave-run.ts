@@ -2,14 +2,14 @@ import { captureEditedState, shortestHashFor } from "../../run/link/capture-stat
 import { goTo } from "../../shared/navigation/url.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { isUnsolvedExercise } from "../common/exercise-state.ts";
-import { experimentHash, remember, type ExperimentKind } from "./experiment-memory.ts";
+import { experimentHash, recallStudy, remember, type ExperimentKind } from "./experiment-memory.ts";
 import { sweepHash } from "./experiment-urls.ts";
 import { saveRun } from "../../run/engine/run-controller.ts";
 import { galleryText, scenarioName } from "../../shared/catalog/scenarios.ts";
 import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import { runNow } from "../../run/state/run-store.ts";
-import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import { generatedRunHash, type ScenarioRef } from "../../run/worker-pool/run-source.ts";
 
 /** Implements `openExperiment`, and records the run so that the experiment's other tabs lead back to it. */
 export async function leaveRunFor(kind?: ExperimentKind, setting?: string): Promise<void> {
@@ -24,6 +24,16 @@ export async function leaveRunFor(kind?: ExperimentKind, setting?: string): Prom
       ? experimentHash(scenario, kind)
       : sweepHash({ ...scenario, vary: [[setting, ""]] }),
   );
+}
+
+/** Leaves one run of a study for that study, as the user left it or else as it is written. */
+export async function returnToStudy(): Promise<void> {
+  const saved = await saveRun();
+  if (saved === undefined) return;
+  const { engine, file, text, seed } = saved;
+  const name = text === (await galleryText(file)) ? scenarioName(file) : undefined;
+  const of = name ?? (await generatedRunHash({ engine, file, text, seed }, 0)).slice(2);
+  goTo(recallStudy(text) ?? experimentHash({ of }, "study"));
 }
 
 /** Returns a reference to the open run's current scenario for use in an experiment, or undefined if no run is open. */

@@ -23,8 +23,17 @@ export function compareMitigations(): void {
  * @param setting - Parameter or path that a sweep varies.
  */
 export function openExperiment(kind?: ExperimentKind, setting?: string): void {
+  leave(({ leaveRunFor }) => leaveRunFor(kind, setting));
+}
+
+/** Opens the study that the current run belongs to. */
+export function openStudy(): void {
+  leave(({ returnToStudy }) => returnToStudy());
+}
+
+function leave(navigate: (module: typeof import("./leave-run.ts")) => Promise<void>): void {
   import("./leave-run.ts")
-    .then(({ leaveRunFor }) => leaveRunFor(kind, setting))
+    .then(navigate)
     .catch(() =>
       notify({ subject: "link", text: "This page could not be loaded. Try again when the network is back." }),
     );
