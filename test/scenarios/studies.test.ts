@@ -130,3 +130,10 @@ test.each(["replication", "checkout", "read-scaling", "stores"])("the labels in 
     expect(overlapping, `${width} px`).toEqual([]);
   }
 });
+
+test.each(["replication", "checkout", "read-scaling", "stores"])("the figure of %s fits a screen of 1280 x 720", async (name) => {
+  // The page's margins and a scroll bar leave 1,217 px, and its headings and the caption leave 410 px.
+  const { svg } = drawTradeOffs((await load(name)).result, 1217);
+  expect(Number(/ height="(.*?)"/.exec(svg)![1])).toBeLessThanOrEqual(410);
+  expect(svg).not.toContain("…");
+});

@@ -1,5 +1,5 @@
 /** Draws the figure of a study as small multiples: a bar chart per criterion, with the same rows in all of them. */
-import { scaleLinear } from "d3";
+import { scaleLinear, sum } from "d3";
 import { element } from "../../base/index.ts";
 import type { StudyResult } from "../../experiments/index.ts";
 import type { Tone } from "../../session/index.ts";
@@ -53,19 +53,30 @@ export function drawTradeOffs(
   const fitting = Math.floor(space / Math.max(MIN_PANEL_WIDTH, valueWidth + GAP));
   const perBand = Math.ceil(panels.length / Math.ceil(panels.length / Math.max(1, fitting)));
   const step = Math.min(space / perBand, 320);
-  const isWide = step >= valueWidth + MIN_BAR_WIDTH + GAP;
-  const isCompact = isWide && rows.length > 6 && rows.every(({ name }) => widthOf(name) < nameWidth);
-  const rowHeight = isCompact ? 19 : 32;
+  const prefersCompact = rows.length > 6 && rows.every(({ name }) => widthOf(name) < nameWidth);
+  const hasWideSteps = step >= valueWidth + MIN_BAR_WIDTH + GAP;
+  // Many rows fit a screen only with one line each. If equal panels are too narrow for that, each gets what it needs.
+  const slack = (space - sum(panels, oneLineWidthOf)) / panels.length;
+  const isFitted = prefersCompact && !hasWideSteps && slack >= 0;
+  const stepOf = (panel: Panel): number => (isFitted ? oneLineWidthOf(panel) + slack : step);
+  const isWide = hasWideSteps || isFitted;
+  const rowHeight = isWide && prefersCompact ? 19 : 32;
   const marks: string[] = [];
   let y = drawLegend(marks, panels, width);
   for (let first = 0; first < panels.length; first += perBand) {
     const band = panels.slice(first, first + perBand);
-    const leftOf = (index: number): number => nameWidth + index * step;
-    y = Math.max(...band.map((one, index) => drawHeading(marks, one, leftOf(index), y, step - GAP)));
+    const leftOf = (index: number): number => nameWidth + sum(band.slice(0, index), stepOf);
+    y = Math.max(...band.map((one, index) => drawHeading(marks, one, leftOf(index), y, stepOf(one) - GAP)));
     const tops = drawRows(marks, rows, { top: y, width, nameWidth, rowHeight });
     for (const [index, panel] of band.entries())
       marks.push(
-        ...drawPanel(panel, { left: leftOf(index), width: step - GAP, rows: tops, rowHeight, isWide }),
+        ...drawPanel(panel, {
+          left: leftOf(index),
+          width: stepOf(panel) - GAP,
+          rows: tops,
+          rowHeight,
+          isWide,
+        }),
       );
     y = tops.at(-1)! + rowHeight + (first + perBand < panels.length ? 3 : 1.5) * LINE;
   }
@@ -80,6 +91,14 @@ export function drawTradeOffs(
 /** Returns the width of a panel's widest value and its shape. Digits are wider than the average character. */
 function valueWidthOf({ cells }: Panel): number {
   return INDENT + 1.1 * Math.max(...cells.map((cell) => widthOf(cell.text))) + 10;
+}
+
+/** Returns the width that a panel and its gap need to show each value and its bar on one line. */
+function oneLineWidthOf(panel: Panel): number {
+  return Math.max(
+    MIN_PANEL_WIDTH,
+    valueWidthOf(panel) + (panel.axis === undefined ? 0 : MIN_BAR_WIDTH + GAP),
+  );
 }
 
 /** Adds the ratings that occur to `marks`, and returns the y coordinate below them. */
