@@ -77,6 +77,13 @@ study:
   expect([...problems, ...student.problems]).toEqual([]);
 });
 
+browserTest("Teach opens a worked study", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/teach");
+  await page.getByRole("combobox", { name: /^Trade-off study/ }).selectOption("studies/checkout");
+  await page.getByRole("button", { name: /^monolith, normal/ }).waitFor();
+  expect(problems).toEqual([]);
+});
+
 browserTest("a study can use more seeds, be canceled, and become a decision record", async ({ visit }) => {
   const { page, problems } = await visit("#/study/studies/read-scaling");
   await page.getByRole("button", { name: "Use 20 seeds" }).click();

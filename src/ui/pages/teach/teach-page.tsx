@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { gallery } from "virtual:gallery";
 import { courses } from "virtual:gallery-details";
 import { startWriting } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -11,6 +12,8 @@ import { setShareOpen } from "../../views/share/share-store.ts";
 import { SiteCard, SitePage, SiteSection } from "../../views/site/site-page.tsx";
 import { OwnCourses } from "../courses/own-courses.tsx";
 import { Options } from "../../shared/components/controls.tsx";
+
+const STUDIES = gallery.filter(({ name }) => name.startsWith("studies/"));
 
 /** Lists the tools for preparing, giving and assessing a class. */
 export function TeachPage(): ReactNode {
@@ -56,6 +59,18 @@ export function TeachPage(): ReactNode {
           >
             <ScenarioChooser tool="Write" onChoose={(name) => openLesson(name, startWriting)}>
               <LessonOptions own={stored} />
+            </ScenarioChooser>
+          </SiteCard>
+          <SiteCard
+            title="Trade-off study"
+            description="Compare designs against requirements in class, and share the result or its decision record as a link."
+          >
+            <ScenarioChooser
+              tool="Trade-off study"
+              prompt="Choose a study"
+              onChoose={(name) => goTo(`#/study/${name}`)}
+            >
+              <Options options={STUDIES.map(({ name, title = name }) => [name, title])} />
             </ScenarioChooser>
           </SiteCard>
           <SiteCard
