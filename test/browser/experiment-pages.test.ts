@@ -77,10 +77,12 @@ study:
   expect([...problems, ...student.problems]).toEqual([]);
 });
 
-browserTest("Teach opens a worked study", async ({ openPage }) => {
+browserTest("Teach opens a worked study, which defines its terms", async ({ openPage }) => {
   const { page, problems } = await openPage("#/teach");
   await page.getByRole("combobox", { name: /^Trade-off study/ }).selectOption("studies/checkout");
-  await page.getByRole("button", { name: /^monolith, normal/ }).waitFor();
+  await page.getByRole("button", { name: "dominated", exact: true }).click();
+  await page.getByText(/^A design is dominated if/).waitFor();
+  expect(await axeFindings(page)).toEqual([]);
   expect(problems).toEqual([]);
 });
 

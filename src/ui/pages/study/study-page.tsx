@@ -28,6 +28,9 @@ import { ExperimentProgress } from "../../views/experiments/experiment-progress.
 import { countIn, formHash, parseScenarioRef } from "../../views/experiments/experiment-urls.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { visitRun } from "../../views/experiments/visit-run.ts";
+import { termNamed } from "../../views/glossary/find-terms.ts";
+import { GlossaryTerm } from "../../views/glossary/glossary-term.tsx";
+import { studyTerms } from "../../views/glossary/study-terms.ts";
 import { StudyMatrix, type OpenRun } from "./study-matrix.tsx";
 import "./study.css";
 
@@ -98,6 +101,14 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
       {result !== undefined && findings !== undefined && (
         <>
           {result.candidates.length > 1 && <TradeOffFigure {...{ result }} />}
+          <p className="study-terms actions second">
+            Definitions:
+            {[...studyTerms, termNamed("p99")!].map((term) => (
+              <GlossaryTerm key={term.names[0]} {...{ term }}>
+                {term.names.includes("p99") ? "p99" : term.names[0]}
+              </GlossaryTerm>
+            ))}
+          </p>
           <StudyMatrix {...{ result, open }} />
           <p className="second">
             {describeMethod(result)} Select a cell to open its runs.{" "}
@@ -106,7 +117,7 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
           <div className="study-findings">
             {findings.front.length > 0 && (
               <section aria-label="Pareto front">
-                <h3>Pareto front</h3>
+                <Heading title="Pareto front" />
                 <TextList texts={findings.front} />
               </section>
             )}
@@ -163,6 +174,12 @@ function TradeOffFigure({ result }: { readonly result: StudyResult }): ReactNode
   );
 }
 
+/** A heading that opens its definition if it is a term, or the plural of one. */
+function Heading({ title }: { readonly title: string }): ReactNode {
+  const term = studyTerms.find(({ names }) => title.toLowerCase().startsWith(names[0].toLowerCase()));
+  return <h3>{term === undefined ? title : <GlossaryTerm {...{ term }}>{title}</GlossaryTerm>}</h3>;
+}
+
 function TextList({ texts }: { readonly texts: readonly string[] }): ReactNode {
   return (
     <ul>
@@ -183,7 +200,7 @@ function FindingGroups({ title, groups, open }: FindingGroupsProps): ReactNode {
   if (groups.length === 0) return null;
   return (
     <section aria-label={title}>
-      <h3>{title}</h3>
+      <Heading {...{ title }} />
       {groups.map((group) => (
         <div key={group.title}>
           <h4>{group.title}</h4>

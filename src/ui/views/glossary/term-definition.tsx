@@ -2,11 +2,12 @@ import type { ReactNode } from "react";
 import { concepts } from "virtual:concepts";
 import { thumbnails } from "virtual:thumbnails";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
-import { runHash } from "../../shared/navigation/route.ts";
+import { exampleHash } from "./study-terms.ts";
 import type { Term } from "./terms.ts";
 
 /** Shows a term's definition and a scenario that demonstrates it. */
-export function TermDefinition({ term: { names, description, lesson } }: { readonly term: Term }): ReactNode {
+export function TermDefinition({ term }: { readonly term: Term }): ReactNode {
+  const { names, description, lesson } = term;
   const entry = findScenario(lesson);
   const concept = concepts.find(({ terms }) => terms.includes(names[0]));
   const thumbnail = entry && thumbnails[entry.name];
@@ -19,11 +20,11 @@ export function TermDefinition({ term: { names, description, lesson } }: { reado
           Read about <a href={`#/learn/${concept.name}`}>{concept.title}</a>
         </p>
       )}
-      {entry !== undefined && (
+      {entry !== undefined && location.hash !== `#/study/${lesson}` && (
         <>
           {thumbnail !== undefined && <img src={thumbnail} alt="" width="100%" />}
           <p className="xs">
-            See it in <a href={runHash({ name: lesson, workspace: "lesson" })}>{entry.title}</a>
+            See it in <a href={exampleHash(term)}>{entry.title}</a>
           </p>
         </>
       )}

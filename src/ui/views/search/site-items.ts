@@ -6,7 +6,7 @@ import { CONSISTENCY_TOOLS, EXPERIMENT_TOOLS, STUDY_TOOLS } from "../../shared/c
 import { slugOf } from "../../shared/format/slug.ts";
 import { docHash, runHash } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import { terms } from "../glossary/terms.ts";
+import { allTerms } from "../glossary/study-terms.ts";
 import { describeTopic, groupByTopic, knownBad, shownEntries } from "../scenario-list/entries.ts";
 import type { SearchItem } from "./search-store.ts";
 
@@ -69,7 +69,7 @@ export function siteItems(): SearchItem[] {
         summary,
       }),
     ),
-    ...terms.map(({ names: [name, ...keywords] }) =>
+    ...allTerms.map(({ names: [name, ...keywords] }) =>
       linkItem("term", name, `#/glossary/${slugOf(name)}`, { keywords }),
     ),
     ...knownBad.map(({ name, title = name, keywords = [] }) =>

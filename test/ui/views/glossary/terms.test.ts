@@ -1,19 +1,21 @@
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { findTerms, termNamed } from "../../../../src/ui/views/glossary/find-terms.ts";
+import { allTerms, studyTerms } from "../../../../src/ui/views/glossary/study-terms.ts";
 import { terms } from "../../../../src/ui/views/glossary/terms.ts";
 import { describeChecks } from "../../../../src/scenario/index.ts";
 
-test("defines each term once, in at most two sentences, with a link to an existing lesson", () => {
-  const names = terms.flatMap((term) => term.names.map((name) => name.toLowerCase()));
+test("defines each term once, in at most two sentences, with a link to an existing lesson or study", () => {
+  const names = allTerms.flatMap((term) => term.names.map((name) => name.toLowerCase()));
   expect(new Set(names).size).toBe(names.length);
-  for (const {
-    names: [name],
-    description,
-    lesson,
-  } of terms) {
+  for (const term of allTerms) {
+    const {
+      names: [name],
+      description,
+      lesson,
+    } = term;
     expect(description.match(/[.](?= |$)/g)?.length ?? 0, name).toBeLessThanOrEqual(2);
-    expect(existsSync(`scenarios/${lesson}.md`), name).toBe(true);
+    expect(existsSync(`scenarios/${lesson}.${studyTerms.includes(term) ? "yaml" : "md"}`), name).toBe(true);
   }
 });
 
