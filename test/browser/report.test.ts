@@ -105,3 +105,12 @@ browserTest("the Report tab of a study defaults to the study's result", async ({
   await page.waitForURL(/report=postmortem/);
   expect(problems).toEqual([]);
 });
+
+browserTest("the Report tab locates the error in an invalid study", async ({ openPage }) => {
+  const set = encodeURIComponent("study.decision=service");
+  const { page } = await openPage(`#/run/studies/checkout?set=${set}&workspace=report&report=slo`);
+  await page
+    .getByRole("alert")
+    .getByText(/checkout\.yaml:\d+:\d+: unknown candidate "service"/)
+    .waitFor();
+});
