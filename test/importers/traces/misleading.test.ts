@@ -397,6 +397,37 @@ describe("replicas", () => {
     expect(text).toContain("replicas: 2 # measured");
   });
 
+  it.each([
+    { turnMs: 40_000, overlapMs: 0, size: 1 },
+    { turnMs: 2_000, overlapMs: 0, size: 1 },
+    { turnMs: 3_000, overlapMs: 500, size: 1 },
+    { turnMs: 5_000, overlapMs: 500, size: 3 },
+  ])("counts one of two groups that take turns: %j", async ({ turnMs, overlapMs, size }) => {
+    const probes = traces(240, 2, (t, i) => db(t, t + 0.5, { name: "health", instance: `${i % 2} 0` }), 2);
+    const requests = traces(1_200, 10, (t, i, random) => {
+      const group = Math.floor((t + (random() < 0.5 ? overlapMs : 0)) / turnMs) % 2;
+      return db(t, t + 50, { instance: `${group} ${i % size}` });
+    });
+    for (const spans of [requests, [...requests, ...probes]])
+      expect((await importedSpans(spans)).text).toContain(`replicas: ${size} # assumed`);
+  });
+
+  it("counts one replica if it is replaced every 2 s", async () => {
+    const { at } = await importedSpans(
+      traces(600, 5, (t, _, random) =>
+        db(t, t + 50, { instance: `${Math.floor((t + 500 * random()) / 2_000)}` }),
+      ),
+    );
+    expect(at("services.db.replicas") ?? 1).toBe(1);
+  });
+
+  it.each([2, 3, 5, 10, 50])("measures %i replicas behind a random balancer", async (count) => {
+    const { text } = await importedSpans(
+      traces(2_000, 50, (t, _, random) => db(t, t + 5, { instance: `${Math.floor(count * random())}` })),
+    );
+    expect(text).toContain(`replicas: ${count} # measured`);
+  });
+
   it("marks the replica count as assumed if it changes during the recording", async () => {
     const { text } = await importedSpans(
       traces(900, 10, (t, i) => db(t, t + 5, { instance: `${i % (2 + Math.floor(i / 300))}` })),
