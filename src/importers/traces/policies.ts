@@ -368,9 +368,18 @@ function retryOf(
   const full = exhausted.filter((chain) => chain.length === most && !cut.has(chain.at(-1)!)).length;
   // Calls that end after fewer attempts point to a deadline or a retry budget, which hides the limit.
   const isExact = full > 0 && 2 * full >= exhausted.length;
-  const maxAttempts = isExact
-    ? measured(most, `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}`)
-    : unknownAttemptsOf(calls, chains.length / calls, most, full === 0 && cut.size === 0);
+  const maxAttempts =
+    findLoweredAttempts(
+      chains,
+      exhausted.filter((chain) => !cut.has(chain.at(-1)!)),
+      most,
+    ) ??
+    (isExact
+      ? measured(
+          most,
+          `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}`,
+        )
+      : unknownAttemptsOf(calls, chains.length / calls, most, full === 0 && cut.size === 0));
   const retry: Findings = new Map([["maxAttempts", maxAttempts]]);
   if (most === 1) return retry;
   for (const [key, finding] of backoffOf(chains)) retry.set(key, finding);
@@ -388,6 +397,28 @@ function retryOf(
       alternative: FAILURES.timeout,
     });
   return retry;
+}
+
+/** Returns the attempts of the latest failed calls, if earlier calls made more too often for that to be chance. */
+function findLoweredAttempts(
+  chains: readonly (readonly Request[])[],
+  exhausted: readonly (readonly Request[])[],
+  most: number,
+): Finding | undefined {
+  const sentOf = (chain: readonly Request[]): number => chain[0]!.sentUs;
+  const value = exhausted.toSorted((a, b) => sentOf(a) - sentOf(b)).at(-1)?.length ?? most;
+  if (value === most) return undefined;
+  const longer = chains.filter(({ length }) => length > value);
+  const changeUs = longer.reduce((latest, chain) => Math.max(latest, sentOf(chain)), -Infinity);
+  const stopped = exhausted.filter(({ length }) => length === value);
+  const later = stopped.filter((chain) => sentOf(chain) > changeUs).length;
+  // Without a change, any order of these calls is equally likely.
+  let surprise = 0;
+  for (let at = 0; at < later; at++)
+    surprise += Math.log((stopped.length + longer.length - at) / (stopped.length - at));
+  if (surprise < MIN_SURPRISE) return undefined;
+  const detail = `that of the last ${pluralize(later, "failed call")}; earlier calls made up to ${most}`;
+  return { value, basis: "assumed", detail, alternative: most };
 }
 
 function unknownAttemptsOf(calls: number, failureRate: number, most: number, isUnused: boolean): Finding {

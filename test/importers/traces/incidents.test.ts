@@ -137,3 +137,17 @@ it("finds no contention among simultaneous calls that a file lists in the order 
   );
   expect(notes).toBe("");
 });
+
+it.each([
+  [2, 300],
+  [2, 1_000],
+  [1, 600],
+])("assumes %i attempts if they are lowered from 4 after %i requests", async (attempts, change) => {
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) =>
+      index % 20 === 0 ? failed(t, index < change ? 4 : attempts) : served(t),
+    ),
+  );
+  expect(text).toContain(`maxAttempts: ${attempts} # assumed`);
+  expect(text).toMatch(new RegExp(`maxAttempts: { value: ${attempts}, alternative: 4 }`));
+});
