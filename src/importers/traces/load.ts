@@ -22,8 +22,10 @@ export interface Load {
   /** Whether some requests are known to be missing from the traces. */
   readonly isSampled: boolean;
   readonly isEvenlySpaced: boolean;
-  /** The number of requests that one traced request stands for. */
-  readonly weightOf: (entry: Request) => number;
+  /** The number of requests that one traced request stands for, by the sampling rate of its trace. */
+  readonly weightOf: (request: Request) => number;
+  /** Set if only some traces state a sampling rate, to a phrase on that. The other weights are then a guess. */
+  readonly weightDoubt: string | undefined;
   /** The requests per second that one request between `fromUs` and `toUs` stands for. 0 if there is no rate. */
   readonly ratePerRequest: number;
   /** Returns the requests per second that some requests between `fromUs` and `toUs` stand for, each by its own trace. */
@@ -44,7 +46,7 @@ const MIN_SPACING_SAMPLES = 50;
 
 /** What is known about requests that are missing from the traces. */
 export interface Coverage {
-  /** The fraction of requests that were traced, if the user states it. It overrides what the spans state. */
+  /** The fraction of requests that were traced, if the user states it. The rates that spans state are scaled to it. */
   readonly samplingRate: number | undefined;
   /** Whether a file is truncated or has invalid parts. */
   readonly isDamaged: boolean;
@@ -85,10 +87,19 @@ export function inferLoad(
   const recording = recordings.reduce((best, one) => (scoreOf(one) > scoreOf(best) ? one : best));
   const [fromUs, toUs] = [recording[0]!.startUs, recording.at(-1)!.startUs];
   const endUs = recording.reduce((latest, entry) => Math.max(latest, entry.endUs), fromUs);
-  const weightOf = (entry: Request): number => 1 / (samplingRate ?? samplingRates.get(entry) ?? 1);
+  const statedWeightOf = (entry: Request): number => 1 / (samplingRates.get(entry) ?? 1);
+  const scale = samplingRate === undefined ? 1 : 1 / samplingRate / mean(entries.map(statedWeightOf));
+  const weightOf = (request: Request): number => {
+    while (samplingRates.size > 0 && request.caller !== undefined) request = request.caller;
+    return scale * statedWeightOf(request);
+  };
+  const weightDoubt =
+    entries.some((one) => statedWeightOf(one) > 1) && !entries.every((one) => samplingRates.has(one))
+      ? "traces without a sampling rate are taken to be complete"
+      : undefined;
   const hasRate = recording.length >= MIN_REQUESTS && toUs > fromUs;
   const total = sum(entries.map(weightOf));
-  const isSampled = total > entries.length;
+  const isSampled = (samplingRate ?? 1) < 1 || entries.some((one) => weightOf(one) > 1);
   const perSecond = hasRate
     ? (1e6 * mean(recording.map(weightOf)) * (recording.length - 1)) / (toUs - fromUs)
     : 1;
@@ -103,11 +114,10 @@ export function inferLoad(
     notes.push(
       `The traces are a sample of ${formatPercent(entries.length / total, 1)} of the requests. The load is scaled up, but a sample hides queueing: the scenario has no limits, and its service times include any waits.`,
     );
-  const [failedWeight, usualWeight] = [true, false].map((one) =>
-    mean(entries.filter(({ hasFailed }) => hasFailed === one).map(weightOf)),
-  );
-  if (failedWeight! > 0 && 1.5 * failedWeight! < usualWeight!)
-    notes.push("The sample keeps failed requests more often than others, so the error rates are too high.");
+  if (entries.some((one) => weightOf(one) !== weightOf(entries[0]!)))
+    notes.push(
+      `The sampling rate differs between traces. Rates, error rates and the request mix are weighted by it${weightDoubt === undefined ? "" : `, and ${weightDoubt}`}. Service times are not, so they are too high if the sample favors slow traces.`,
+    );
   if (isEvenlySpaced)
     notes.push(
       "The requests arrive evenly spaced, as from a load generator such as k6. The scenario uses Poisson arrivals, as from independent users, which overload a system sooner. The latency comparison uses `arrivals: constant`.",
@@ -139,6 +149,8 @@ export function inferLoad(
     const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}`;
     if (some.some(({ isMistimed }) => isMistimed))
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
+    if (weightDoubt !== undefined)
+      return { value, perSecond: own, basis: "assumed", detail: `${evidence}; ${weightDoubt}` };
     if (isDamaged)
       return { value, perSecond: own, basis: "lower bound", detail: `${evidence}, but a file is damaged` };
     const isKnown = isSampled || samplingRate !== undefined;
@@ -148,19 +160,15 @@ export function inferLoad(
     };
   };
   const ratePerRequest = hasRate ? (1e6 * mean(recording.map(weightOf))) / (endUs - fromUs) : 0;
-  const rootOf = (request: Request): Request => {
-    while (request.caller !== undefined) request = request.caller;
-    return request;
-  };
   return {
     entries,
-    throughputOf: (requests) =>
-      hasRate ? (1e6 * sum(requests.map((one) => weightOf(rootOf(one))))) / (endUs - fromUs) : 0,
+    throughputOf: (requests) => (hasRate ? (1e6 * sum(requests.map(weightOf))) / (endUs - fromUs) : 0),
     fromUs,
     toUs: endUs,
     isSampled,
     isEvenlySpaced,
     weightOf,
+    weightDoubt,
     ratePerRequest,
     typicalOf,
     rateOf,

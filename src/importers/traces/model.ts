@@ -563,6 +563,7 @@ class ModelBuilder {
     const context = {
       toleranceUs: this.#graph.toleranceUs,
       loss: 0.005,
+      weightOf: this.#load.weightOf,
       delayed: this.#waits.delayed,
       transactions: new Map(
         [...(this.#pools.get(service) ?? [])]
@@ -691,7 +692,7 @@ class ModelBuilder {
         Map.groupBy(typical, ({ endpoint }) => endpoint),
         ([endpoint, own]) => ({
           endpoint,
-          weight: sum(own.map((request) => this.#load.weightOf(request.caller ?? request))),
+          weight: sum(own.map(this.#load.weightOf)),
         }),
       );
       const all = sum(shares.map(({ weight }) => weight));
@@ -704,8 +705,12 @@ class ModelBuilder {
         value: mix.length === 1 ? this.#pathOf(shares[0]!.endpoint) : this.#names.get(target)!,
       });
       group.set("rate", rate);
+      const { weightDoubt } = this.#load;
       if (mix.length > 1)
-        group.set("mix", measured(Object.fromEntries(mix), `percent of ${groupDigits(typical.length)}`));
+        group.set("mix", {
+          ...measured(Object.fromEntries(mix), `percent of ${groupDigits(typical.length)}`),
+          ...(weightDoubt !== undefined && { basis: "assumed", detail: weightDoubt }),
+        });
       group.set(
         "policy",
         isTraced
@@ -763,7 +768,7 @@ class ModelBuilder {
   }
 
   #latencyOf(endpoint: Endpoint): MeasuredLatency[] {
-    const { fromUs, toUs } = this.#load;
+    const { fromUs, toUs, weightOf } = this.#load;
     const calm = endpoint.requests.filter(({ source, outage }) => source !== "lost" && outage === undefined);
     const recorded = calm.filter(({ startUs }) => startUs >= fromUs && startUs <= toUs);
     const requests = recorded.length > 0 ? recorded : calm;
@@ -782,7 +787,7 @@ class ModelBuilder {
         requests: requests.length,
         p50Us: percentile(times, 0.5),
         p99Us: isCensored ? undefined : percentile(times, 0.99),
-        errorRate: 1 - times.length / requests.length,
+        errorRate: 1 - sum(succeeded.map(weightOf)) / sum(requests.map(weightOf)),
         goodput: recorded.length > 0 ? this.#load.throughputOf(succeeded) : 0,
       },
     ];

@@ -369,8 +369,8 @@ class GraphBuilder {
     if (isOrphan) this.#counts.orphans++;
     if (callRow !== NO_ROW) this.#served[callRow]!++;
     if (isCall(kind)) this.#callRows[row] = row;
-    if (above === undefined && this.#table.samplingRates.has(row))
-      this.#samplingRates.set(request, this.#table.samplingRates.get(row)!);
+    const samplingRate = this.#table.get(row, COLUMN.samplingRate);
+    if (above === undefined && samplingRate > 0) this.#samplingRates.set(request, samplingRate);
     this.#owners[row] = request;
     return true;
   }

@@ -1,4 +1,4 @@
-/** Reads trace files into a table that keeps about 50 bytes per span. */
+/** Reads trace files into a table that keeps 64 bytes per span. */
 import { addToGroup, createDigest, isRecord, mixString, pluralize } from "../../base/index.ts";
 import {
   addressOf,
@@ -38,8 +38,10 @@ export const COLUMN = {
   operation: 4,
   process: 5,
   outcome: 6,
+  /** 0 if the span does not state it. */
+  samplingRate: 7,
 } as const;
-const WIDTH = 7;
+const WIDTH = 8;
 const BLOCK_BITS = 14;
 const BLOCK_MASK = (1 << BLOCK_BITS) - 1;
 /** The process of a span whose group has not ended, or has no description of it. */
@@ -64,8 +66,6 @@ export class SpanTable {
   readonly processes = new Pool<Process>();
   /** The IDs that each consumer span links to, by its row. */
   readonly links = new Map<number, readonly number[]>();
-  /** The sampling rate of each span that states one below 1, by its row. */
-  readonly samplingRates = new Map<number, number>();
   /** The number of spans that were left out, by a phrase that says why. */
   readonly dropped = new Map<string, number>();
   readonly #blocks: Float64Array[] = [];
@@ -99,8 +99,8 @@ export class SpanTable {
         row,
         span.links.map(([traceId, id]) => hashOf(traceId, id)),
       );
-    const rate = span.parentId === "" || span.kind === "server" ? samplingRateOf(span) : undefined;
-    if (rate !== undefined && rate < 1) this.samplingRates.set(row, rate);
+    if (span.parentId === "" || span.kind === "server")
+      this.set(row, COLUMN.samplingRate, samplingRateOf(span) ?? 0);
     return row;
   }
 

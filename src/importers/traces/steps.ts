@@ -33,6 +33,8 @@ export interface StepContext {
   readonly held: Readonly<Record<string, string>> | undefined;
   /** The pool that a request holds from its first to its last call to some services, by the service. */
   readonly transactions: ReadonlyMap<Service, string>;
+  /** Returns the number of requests that a traced one stands for. */
+  readonly weightOf: (request: Request) => number;
   /** Returns the `call` of a step, and its `pool` and its own `policy` if it has them. */
   readonly targetOf: (call: Request) => Target;
 }
@@ -145,7 +147,10 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
       !(one.hasFailed && hasFailedCall(one)),
   );
   const failed = tried.filter(({ hasFailed }) => hasFailed);
-  const errorRate = failed.length === 0 ? undefined : toProbability(failed.length / tried.length);
+  const errorRate =
+    failed.length === 0
+      ? undefined
+      : toProbability(sum(failed.map(context.weightOf)) / sum(tried.map(context.weightOf)));
   if (timed.every(({ calls }) => calls.length === 0)) {
     const steps = leafSteps(finished, finished === calm ? [] : censored.map(workOf), errorRate);
     return {

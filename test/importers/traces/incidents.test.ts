@@ -151,3 +151,33 @@ it.each([
   expect(text).toContain(`maxAttempts: ${attempts} # assumed`);
   expect(text).toMatch(new RegExp(`maxAttempts: { value: ${attempts}, alternative: 4 }`));
 });
+
+/** Of 3,200 requests, 800 buy, and 80 of those fail in the database. The sample has all failures and 1 in 8 others. */
+const tailSampled = (failureState: string): Span[] =>
+  traces(3_200, 20, (t, index) => {
+    const error = index % 40 === 0 ? "failed" : undefined;
+    const query = call("web", {
+      service: "db",
+      name: "put",
+      from: t + 1,
+      to: t + 21,
+      ...(error && { error }),
+    });
+    const span = index % 4 === 0 ? { ...request(t, t + 23, [query], error), name: "buy" } : served(t);
+    return { ...span, attributes: { "w3c.tracestate": error ? failureState : "ot=th:e" } };
+  }).filter(({ error }, index) => error !== undefined || (Math.floor(index / 40) + index) % 8 === 0);
+
+it.each([
+  ["ot=th:0", undefined, "measured"],
+  ["ot=th:0", 470 / 3_200, "measured"],
+  ["", undefined, "assumed"],
+])(
+  "weights a sample that keeps failures, with the state %j and a rate of %s",
+  async (state, samplingRate, basis) => {
+    const { at, text, system } = await imported([toOtlp(tailSampled(state))], { samplingRate });
+    expect(at("services.db.endpoints.put.errorRate")).toBe("10%");
+    expect(system.latencies.find(({ endpoint }) => endpoint === "buy")!.errorRate).toBeCloseTo(0.1);
+    expect(at("clients.users.mix")).toEqual({ buy: 25, home: 75 });
+    expect(text).toMatch(new RegExp(`rate: .* # ${basis}.*\\n *mix: .* # ${basis}`));
+  },
+);
