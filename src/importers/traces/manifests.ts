@@ -281,7 +281,7 @@ class ManifestMerger {
       limit.basis === "assumed" && (limit.value as number) >= UNLIMITED
         ? {
             ...limit,
-            detail: limit.detail!.replace(/(?<=lower bound )\d+/, (bound) => String(share(Number(bound)))),
+            ...(limit.atLeast !== undefined && { atLeast: share(limit.atLeast) }),
             alternative: share(limit.alternative),
           }
         : divided(limit),

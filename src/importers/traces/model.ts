@@ -373,9 +373,9 @@ class ModelBuilder {
       return {
         value: maxInFlight ?? Math.max(UNLIMITED, 2 * neededOf()),
         basis: "assumed",
-        detail: this.#load.isSampled
-          ? `a sample does not show the limit; lower bound ${limit.atLeast}`
-          : `${cause} hide any limit`,
+        ...(this.#load.isSampled
+          ? { detail: "a sample does not show the limit", atLeast: limit.atLeast }
+          : { detail: `${cause} hide any limit` }),
         alternative: Math.min(maxInFlight ?? Infinity, neededOf()),
       };
     if (maxInFlight !== undefined && limit.atLeast >= maxInFlight)
@@ -383,7 +383,8 @@ class ModelBuilder {
     return {
       value: maxInFlight ?? Math.max(UNLIMITED, 2 * limit.atLeast),
       basis: "assumed",
-      detail: `no limit was reached; lower bound ${limit.atLeast}`,
+      detail: "no limit was reached",
+      atLeast: limit.atLeast,
       // A sample shows fewer requests in flight than there were.
       alternative: this.#load.isSampled ? Math.max(limit.atLeast, neededOf()) : limit.atLeast,
     };

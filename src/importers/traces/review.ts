@@ -17,7 +17,15 @@ import {
   type EndpointTotals,
 } from "../../scenario/index.ts";
 import type { ImportedSystem } from "./import-traces.ts";
-import { findingOf, measured, sectionOf, settingsOf, type Finding, type Findings } from "./setting.ts";
+import {
+  describeBasis,
+  findingOf,
+  measured,
+  sectionOf,
+  settingsOf,
+  type Finding,
+  type Findings,
+} from "./setting.ts";
 
 /** Returns a copy of a system in which a setting has the value that the user states. The caller validates it. */
 export function withAnswer(system: ImportedSystem, setting: string, text: string): ImportedSystem {
@@ -52,10 +60,11 @@ export function describeAssumption(
   setting: string,
   effect: string,
 ): { value: string; evidence: string; consequence: string } {
-  const { value, basis, detail, alternative } = assumptionsOf(system).get(setting)!;
+  const finding = assumptionsOf(system).get(setting)!;
+  const { value, alternative } = finding;
   return {
     value: formatFlowYaml(value),
-    evidence: `${basis}: ${detail}`,
+    evidence: describeBasis(finding),
     consequence: `With ${formatFlowYaml(alternative)} instead, ${effect}.`,
   };
 }

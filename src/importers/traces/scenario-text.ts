@@ -3,7 +3,7 @@ import { isRecord } from "../../base/index.ts";
 import { formatFlowYaml } from "../../scenario/index.ts";
 import type { ImportedSystem } from "./import-traces.ts";
 import { assumptionsOf } from "./review.ts";
-import type { Finding, Findings } from "./setting.ts";
+import { describeBasis, type Finding, type Findings } from "./setting.ts";
 
 const HEADER = `# Imported from traces. A comment gives the basis of each setting, and of all numbers in it:
 #   measured     the traces show it, or a manifest or you stated it
@@ -69,8 +69,6 @@ function linesOf(findings: Findings, indent: string): string[] {
   });
 }
 
-function commentOf({ basis, detail }: Finding): string {
-  return basis === undefined
-    ? ""
-    : ` # ${basis}${detail === undefined ? "" : `: ${detail.replaceAll(/\s+/g, " ")}`}`;
+function commentOf(finding: Finding): string {
+  return finding.basis === undefined ? "" : ` # ${describeBasis(finding).replaceAll(/\s+/g, " ")}`;
 }

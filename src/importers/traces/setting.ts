@@ -10,6 +10,8 @@ export interface Finding {
   readonly basis?: Basis;
   /** A phrase about the evidence. */
   readonly detail?: string;
+  /** The lower bound of an assumed limit. */
+  readonly atLeast?: number;
   /** Another value that the traces allow. The effect of the assumption is measured with it. */
   readonly alternative?: unknown;
   /** The findings of which a map consists. They replace it when one of them becomes known. */
@@ -24,6 +26,10 @@ export const measured = (value: unknown, detail?: string): Finding => ({
   basis: "measured",
   ...(detail !== undefined && { detail }),
 });
+
+/** Returns the basis of a finding and its evidence, as a phrase. */
+export const describeBasis = ({ basis, detail, atLeast }: Finding): string =>
+  `${basis}${detail === undefined ? "" : `: ${detail}`}${atLeast === undefined ? "" : `; lower bound ${atLeast}`}`;
 
 /** Returns the nested findings under a key, which it adds if necessary. */
 export function sectionOf(findings: Findings, key: string): Findings {

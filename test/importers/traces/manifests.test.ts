@@ -78,6 +78,12 @@ describe("a Deployment", () => {
     expect(notes).toContain("the resource limits of Deployment reviews-v1");
   });
 
+  it("divides the lower bound of a limit among the replicas", async () => {
+    const spans = Array.from({ length: 60 }, (_, at) => request(10 * at, 10 * at, 10 * at + 55));
+    const { text } = await imported([toOtlp(spans), deployment("reviews", "replicas: 3")]);
+    expect(text).toMatch(/reviews-shop:\n *concurrency: 10000 # assumed: .*; lower bound 2\n/);
+  });
+
   it("divides a limit that the traces show for one process among the replicas", async () => {
     const acquire = slots(4);
     const busy = traces(1_000, 80, (at, _, random) => {
