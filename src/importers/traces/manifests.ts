@@ -9,12 +9,14 @@ import {
   isRecord,
   ok,
   parseDuration,
+  pluralize,
   sum,
   type InputError,
   type Result,
 } from "../../base/index.ts";
 import { valueAtPath } from "../../scenario/index.ts";
 import { UNLIMITED, type ImportedService, type Model } from "./model.ts";
+import type { PolicyBounds } from "./policies.ts";
 import { listOf } from "./span-formats.ts";
 import { findingOf, measured, sectionOf, type Finding, type Findings } from "./setting.ts";
 
@@ -235,7 +237,7 @@ class ManifestMerger {
     if (counts.some((count) => count !== undefined)) {
       const replicas = counts.reduce<number>((total, count = 1) => total + count, 0);
       if (replicas === 0) this.#ignore("a traced service must have a replica", first, "replicas: 0");
-      else if (service.hasInstances && this.#autoscaled.has(first.name))
+      else if (service.instances > 1 && this.#autoscaled.has(first.name))
         this.#ignore("the traces show how many the autoscaler kept", first, "the replicas");
       else this.#replicas.set(service, { count: replicas, source });
     }
@@ -255,14 +257,27 @@ class ManifestMerger {
 
   #setReplicas(service: ImportedService, replicas: number, source: string): void {
     const settings = this.#settingsOf(service);
-    const before = (findingOf(settings, "replicas")?.value as number | undefined) ?? 1;
-    if (service.hasInstances && before !== replicas)
+    const seen = findingOf(settings, "replicas");
+    const before = (seen?.value as number | undefined) ?? 1;
+    const isContradicted =
+      seen?.basis === "lower bound" ? replicas < before : service.instances > 0 && replicas !== before;
+    if (isContradicted)
       this.#notes.push(
-        `The traces show ${before} replicas of ${service.name}, but ${source} has ${replicas}. The scenario uses ${replicas}.`,
+        `The traces show ${pluralize(before, "replica")} of ${service.name}, but ${source} has ${replicas}. The scenario assumes ${replicas}.`,
       );
-    settings.set("replicas", measured(replicas, source));
+    settings.set(
+      "replicas",
+      isContradicted
+        ? {
+            value: replicas,
+            basis: "assumed",
+            detail: `${source}, but the traces show ${before}`,
+            alternative: before,
+          }
+        : measured(replicas, source),
+    );
     const limit = findingOf(settings, "concurrency")!;
-    if (service.hasInstances || replicas === before) return;
+    if (service.instances > 1 || replicas === before) return;
     // The limit was found for all replicas together.
     const share = (total: unknown): number => Math.ceil(((total as number) * before) / replicas);
     const pools = settings.has("pools") ? sectionOf(settings, "pools") : undefined;
@@ -361,7 +376,7 @@ class ManifestMerger {
     const { gateways } = manifest.spec;
     const isInMesh = !Array.isArray(gateways) || gateways.length === 0 || gateways.includes("mesh");
     for (const service of services)
-      for (const caller of service?.callers ?? []) {
+      for (const caller of service?.callers.keys() ?? []) {
         const label = this.#model.services.find(({ name }) => name === caller)?.label;
         // Without `mesh`, a route applies only to requests that enter through a gateway.
         if (isInMesh || label === undefined || /ingress|istio/i.test(label))
@@ -370,33 +385,66 @@ class ManifestMerger {
       }
   }
 
-  /** A route replaces what is assumed or a lower bound. Keeps measured values, because the application may set them itself. */
-  #mergePolicy(caller: string, { name }: ImportedService, route: Findings, manifest: Manifest): void {
+  /** A route replaces what is assumed or a lower bound, unless the traces contradict it. The application may set a measured value itself. */
+  #mergePolicy(
+    caller: string,
+    { name, callers }: ImportedService,
+    route: Findings,
+    manifest: Manifest,
+  ): void {
     const group = sectionOf(this.#model.settings, "clients").get(caller) as Findings | undefined;
     const [owner, key] =
       group === undefined
         ? [sectionOf(sectionOf(sectionOf(this.#model.settings, "services"), caller), "policies"), name]
         : [group, "policy"];
     const policy = sectionOf(owner, key);
-    const attemptsOf = (one: Findings): Finding | undefined =>
-      one.has("retry") ? findingOf(sectionOf(one, "retry"), "maxAttempts") : undefined;
+    const bounds = callers.get(caller)!;
     for (const [part, finding] of route) {
       const [seen, stated] =
         part === "retry"
           ? [attemptsOf(policy), attemptsOf(route)!]
           : [findingOf(policy, part), finding as Finding];
-      const exceeds = part === "retry" && (seen?.value as number) > (stated.value as number);
-      if (seen?.basis !== "measured" && !exceeds) policy.set(part, finding);
-      else if (seen?.value !== stated.value)
-        this.#ignore(
-          `the traces show other values for calls from ${caller}`,
-          manifest,
-          `the ${part} setting`,
-        );
+      const conflict =
+        seen?.basis === "measured" && seen.value !== stated.value
+          ? "other values"
+          : conflictOf(part, route, seen, bounds);
+      if (conflict !== undefined)
+        this.#ignore(`the traces show ${conflict} for calls from ${caller}`, manifest, `the ${part} setting`);
+      else if (seen?.basis !== "measured") policy.set(part, finding);
     }
     const [timeout, deadline] = [findingOf(policy, "timeout"), findingOf(policy, "deadline")];
-    if (deadline !== undefined && timeout?.basis === "assumed") policy.delete("timeout");
+    if (deadline !== undefined && timeout?.basis === "assumed" && bounds.maxTimeoutUs === Infinity)
+      policy.delete("timeout");
   }
+}
+
+const attemptsOf = (policy: Findings): Finding | undefined =>
+  policy.has("retry") ? findingOf(sectionOf(policy, "retry"), "maxAttempts") : undefined;
+
+/** Returns a phrase on what contradicts a part of a route's policy, if anything does. `seen` is its inferred value. */
+function conflictOf(
+  part: string,
+  route: Findings,
+  seen: Finding | undefined,
+  bounds: PolicyBounds,
+): string | undefined {
+  if (part === "retry") {
+    if ((seen?.value as number) > (attemptsOf(route)!.value as number)) return "more attempts";
+    const retryOn = (findingOf(sectionOf(route, part), "retryOn")?.value ?? []) as string[];
+    const isCovered = bounds.retried.every((failures) => failures.some((one) => retryOn.includes(one)));
+    return isCovered ? undefined : "retries of other failures";
+  }
+  const us = durationUsOf(findingOf(route, part)!.value);
+  if (us < (part === "timeout" ? bounds.minTimeoutUs : bounds.minDeadlineUs)) return "later successes";
+  return part === "timeout" && us > bounds.maxTimeoutUs ? "earlier timeouts" : undefined;
+}
+
+/** Returns NaN if a duration is invalid. It can have several units, as in `1m30s`. */
+function durationUsOf(value: unknown): number {
+  const parts = textOf(value)
+    .split(/(?<=[a-z])(?=\d)/)
+    .map((part) => parseDuration(part));
+  return sum(parts.map((part) => (part.ok ? part.value : NaN)));
 }
 
 const idOf = ({ kind, namespace, name }: Manifest): string => `${kind} ${namespace}/${name}`;
@@ -473,11 +521,7 @@ function policyOfRoute(
 ): Findings {
   const { attempts, perTryTimeout, retryOn, backoff } = asRecord(retries);
   const durationOf = (key: string, value: unknown): string | undefined => {
-    // A duration can have several units, as in `1m30s`.
-    const parts = textOf(value)
-      .split(/(?<=[a-z])(?=\d)/)
-      .map((part) => parseDuration(part));
-    const us = sum(parts.map((part) => (part.ok ? part.value : NaN)));
+    const us = durationUsOf(value);
     if (value !== undefined && Number.isNaN(us)) ignore(`\`${key}\``);
     // A timeout of 0 disables it.
     return us > 0 ? formatDuration(us) : undefined;

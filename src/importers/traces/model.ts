@@ -20,6 +20,8 @@ import {
   findStricterPolicies,
   inferPolicy,
   longTimeoutOf,
+  policyBoundsOf,
+  type PolicyBounds,
   slowestOf,
   sortedOf,
   unknownPolicyOf,
@@ -73,10 +75,10 @@ export interface ImportedService {
   readonly name: string;
   /** Its name in the traces. */
   readonly label: string;
-  /** Whether its spans say which replica served them. */
-  readonly hasInstances: boolean;
-  /** The services and client groups that call it. */
-  readonly callers: readonly string[];
+  /** The number of instance IDs in its spans. */
+  readonly instances: number;
+  /** The services and client groups that call it, by name. */
+  readonly callers: ReadonlyMap<string, PolicyBounds>;
 }
 
 export interface Model {
@@ -169,7 +171,7 @@ class ModelBuilder {
   readonly #pools = new Map<Service, Map<Service, { name: string; limit: ReachedLimit }>>();
   /** The name of the queue in front of each endpoint that is called asynchronously. */
   readonly #queues = new Map<Endpoint, string>();
-  readonly #callers = new Map<Service, string[]>();
+  readonly #callers = new Map<Service, Map<string, PolicyBounds>>();
   /** The endpoints whose steps are approximate, by the reason. */
   readonly #caveats = new Map<string, string[]>();
 
@@ -192,7 +194,7 @@ class ModelBuilder {
         service,
         this.#systemNames.claimSystem(labelOf(service).replace(/\.svc(?:\.cluster\.local)?$/, "")),
       );
-      this.#callers.set(service, []);
+      this.#callers.set(service, new Map());
       const own = new Namespace();
       for (const endpoint of service.endpoints.values())
         this.#names.set(endpoint, own.claimEndpoint(endpoint.words));
@@ -228,12 +230,9 @@ class ModelBuilder {
     const services = this.#services.map((service) => ({
       name: this.#names.get(service)!,
       label: labelOf(service),
-      hasInstances:
-        new Set(
-          requestsOf(service)
-            .map(({ instance }) => instance)
-            .filter((one) => one >= 0),
-        ).size > 1,
+      instances: [...new Set(requestsOf(service).map(({ instance }) => instance))].filter(
+        (one) => this.#graph.processes[one]?.instance,
+      ).length,
       callers: this.#callers.get(service)!,
     }));
     const latencies = this.#services.flatMap((service, at) =>
@@ -559,7 +558,9 @@ class ModelBuilder {
         this.#graph.notes.push(`The calls from ${labelOf(service)} to ${labelOf(target)} ${protection.note}`);
       }
       sectionOf(findings, "policies").set(this.#names.get(target)!, shared);
-      this.#callers.get(target)!.push(this.#names.get(service)!);
+      this.#callers
+        .get(target)!
+        .set(this.#names.get(service)!, policyBoundsOf(calls, this.#graph.toleranceUs));
     }
     const context = {
       toleranceUs: this.#graph.toleranceUs,
@@ -721,7 +722,7 @@ class ModelBuilder {
               "the clients record no spans",
             ),
       );
-      this.#callers.get(target)!.push(name);
+      this.#callers.get(target)!.set(name, policyBoundsOf(requests, this.#graph.toleranceUs));
     }
     return total;
   }

@@ -233,6 +233,42 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
   return policy.set("retry", retryOf(chains, calls.length, cut));
 }
 
+/** What the calls from one service to another show about any policy that a manifest states for them. */
+export interface PolicyBounds {
+  /** A shorter timeout would have ended a successful attempt. */
+  readonly minTimeoutUs: number;
+  /** A shorter deadline would have ended a successful call. */
+  readonly minDeadlineUs: number;
+  /** Most abandoned attempts ended within this time. Infinity if few were abandoned. */
+  readonly maxTimeoutUs: number;
+  /** For each outcome that was retried, the failures that it stands for. */
+  readonly retried: readonly (readonly string[])[];
+}
+
+export function policyBoundsOf(calls: readonly Request[], toleranceUs: number): PolicyBounds {
+  let [attemptUs, callUs] = [0, 0];
+  for (const call of calls) {
+    const last = lastAttemptOf(call);
+    // During an outage, a server span can succeed after its untraced caller has hung up.
+    if (last.outcome !== "ok" || (!last.hasClientSpan && last.outage !== undefined)) continue;
+    attemptUs = Math.max(attemptUs, callTimeOf(last));
+    callUs = Math.max(callUs, last.receivedUs - call.sentUs);
+  }
+  const failed = calls.filter(({ outcome }) => outcome !== "ok").flatMap(attemptsOf);
+  const abandoned = sortedOf(failed.filter(({ outcome }) => outcome === "timeout").map(callTimeOf));
+  return {
+    minTimeoutUs: (1 - TIMEOUT_SPREAD) * attemptUs - toleranceUs,
+    minDeadlineUs: (1 - TIMEOUT_SPREAD) * callUs - toleranceUs,
+    maxTimeoutUs:
+      abandoned.length < MIN_OWN_FAILURES
+        ? Infinity
+        : (1 + TIMEOUT_SPREAD) * percentile(abandoned, 0.9) + toleranceUs,
+    retried: (["timeout", "error"] as const)
+      .filter((kind) => failed.some(({ outcome, retry }) => outcome === kind && retry !== undefined))
+      .map((kind) => FAILURES[kind]),
+  };
+}
+
 /** Marks a timeout as assumed if retries often last longer than the attempts that timed out before them. */
 function withGrowth(timeout: Finding, chains: readonly (readonly Request[])[]): Finding {
   const retried = chains.filter((chain) => chain.length > 1 && chain[0]!.outcome === "timeout");

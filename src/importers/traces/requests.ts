@@ -62,6 +62,8 @@ export interface CallGraph {
   readonly toleranceUs: number;
   /** The stated sampling rate of each root request that has one. */
   readonly samplingRates: ReadonlyMap<Request, number>;
+  /** The processes, by the `instance` of a request. */
+  readonly processes: readonly Process[];
   /** By process, the periods that its clock repeated. */
   readonly repeats: ReadonlyMap<number, Period[]>;
   readonly notes: string[];
@@ -178,6 +180,7 @@ class GraphBuilder {
       services,
       toleranceUs: this.#toleranceUs(),
       samplingRates: this.#samplingRates,
+      processes: this.#table.processes.values,
       repeats: this.#findRepeats(),
       notes,
     };

@@ -224,3 +224,53 @@ it.each([
     expect(at(`${POLICY}.timeout`)).toBe(timeout);
   },
 );
+
+describe("a manifest that contradicts the traces", () => {
+  /** Two requests succeed in their third attempt. A successful attempt takes 20 ms. */
+  const retried = toOtlp(
+    traces(50, 1, (at, index) => {
+      const attempts = (index % 25 === 0 ? [0, 30, 60] : [60]).map((ms) =>
+        call(
+          "web",
+          { service: "reviews.shop", from: at + ms, to: at + ms + (ms < 60 ? 5 : 18) },
+          ms < 60 ? { error: "" } : {},
+        ),
+      );
+      return { service: "web", from: at - 1, to: at + 80, children: attempts };
+    }),
+  );
+
+  it.each([
+    ["retries: { attempts: 2, perTryTimeout: 10ms }", "timeout", "30s", "later successes"],
+    ["timeout: 50ms", "deadline", undefined, "later successes"],
+    ["retries: { attempts: 1, retryOn: 5xx }", "retry.maxAttempts", 3, "more attempts"],
+    ["retries: { attempts: 4, retryOn: '504' }", "retry.maxAttempts", 3, "retries of other failures"],
+  ])("with `%s` is ignored", async (route, key, value, conflict) => {
+    const { at, notes } = await imported([retried, routes(`{ ${TO_REVIEWS}, ${route} }`)]);
+    expect(at(`${POLICY}.${key}`)).toBe(value);
+    expect(notes).toContain(`the traces show ${conflict} for calls from web`);
+  });
+
+  it("with a longer timeout than that of the abandoned calls is ignored", async () => {
+    const spans = traces(100, 1, (at, index) =>
+      index % 10 === 0 ? request(at, at, at + 200 + index, { error: "timeout" }) : request(at, at, at + 20),
+    );
+    const route = routes(`{ ${TO_REVIEWS}, retries: { attempts: 0, perTryTimeout: 2s } }`);
+    const { text, notes } = await imported([toOtlp(spans), route]);
+    expect(text).not.toMatch(/timeout: .* # measured/);
+    expect(notes).toContain("the traces show earlier timeouts");
+  });
+
+  it.each([1, 4])("gives only an assumed replica count if the traces show %i", async (count) => {
+    const spans = traces(200, 5, (at, index) => ({
+      service: "reviews",
+      from: at,
+      to: at + 20,
+      instance: `pod${index % count}`,
+    }));
+    const { text, notes } = await imported([toOtlp(spans), deployment("reviews", "replicas: 2")]);
+    expect(text).toContain("replicas: 2 # assumed");
+    expect(text).toContain(`replicas: { value: 2, alternative: ${count} }`);
+    expect(notes).toContain("but Deployment reviews has 2");
+  });
+});
