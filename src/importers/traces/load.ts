@@ -81,7 +81,13 @@ export function inferLoad(
       `Left out ${pluralize(stretched.size, "successful request")} that span a gap in the traces. The cause can be a clock that was set forward, or a pause.`,
     );
   const entries = stretched.size === 0 ? arrivals : arrivals.filter((entry) => !stretched.has(entry));
-  const recordings = splitAtGaps(entries);
+  // After a pause, the spans of the requests that arrived during it start together.
+  const recordings = splitAtGaps(entries).map((some, at, all) => {
+    const { startUs } = some[0]!;
+    const isResumed = at > 0 && (stretched.size > 0 || all[at - 1]!.some(({ endUs }) => endUs > startUs));
+    const later = isResumed ? some.filter((one) => one.startUs > startUs + MIN_GAP_US) : [];
+    return later.length < MIN_REQUESTS ? some : later;
+  });
   const scoreOf = (some: readonly Request[]): number =>
     some.filter(({ outage }) => outage === undefined).length;
   const recording = recordings.reduce((best, one) => (scoreOf(one) > scoreOf(best) ? one : best));

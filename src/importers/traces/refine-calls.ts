@@ -1,6 +1,7 @@
 /** Classifies the calls of a graph: timeouts, outages, background calls, retries and recursion. */
 import { formatList, groupDigits, percentile, pluralize, sum } from "../../base/index.ts";
 import { alignProcesses, markClockSteps } from "./clock-steps.ts";
+import { markPauses } from "./pauses.ts";
 import { callTimeOf, linkRetries, markOutages, markTimeouts, sortedOf } from "./policies.ts";
 import {
   callsOf,
@@ -55,6 +56,14 @@ export function refineCalls({ services, toleranceUs, notes, repeats }: CallGraph
   if (outages.length > 0)
     notes.push(
       `The traces include an outage of ${formatList(outages)}. These requests show timeouts and retries, but do not count toward service times, error rates or limits. If the real system recovered but the scenario does not, the scenario lacks a protection, and its recovery threshold is too low.`,
+    );
+  const paused = services.flatMap((service) => {
+    const count = markPauses(service, toleranceUs);
+    return count === 0 ? [] : `${labelOf(service)} (${pluralize(count, "request")})`;
+  });
+  if (paused.length > 0)
+    notes.push(
+      `The traces include a pause, in which no request ended, of ${formatList(paused)}. The stalled requests do not count toward service times or limits. If such pauses are usual, add a \`pause\` fault.`,
     );
   const hidden = services.flatMap(describeAbandoned);
   if (hidden.length > 0)

@@ -46,7 +46,7 @@ export interface Request {
   topic: string | undefined;
   /** Whether its span names a parent that is not in the traces. */
   readonly isOrphan: boolean;
-  /** Set if it arrived while most calls to its service were failing, to the way in which they failed. */
+  /** Set if it arrived while most calls to its service were failing, to the way in which they failed. A pause counts as `timeout`. */
   outage: "error" | "timeout" | undefined;
   /** Whether its service rejected it because too many requests were in flight. */
   isShed: boolean;

@@ -181,3 +181,42 @@ it.each([
     expect(text).toMatch(new RegExp(`rate: .* # ${basis}.*\\n *mix: .* # ${basis}`));
   },
 );
+
+/** Returns the end of some work in a process that is paused for 4 s, from 15 s. */
+const afterPause = (from: number, work: number): number =>
+  from < 19_000 && from + work > 15_000 ? from + work + 19_000 - Math.max(from, 15_000) : from + work;
+
+it.each([
+  [2, "arrival"],
+  [20, "arrival"],
+  [20, "resumption"],
+])("invents no limit for a pause at %i requests per second, whose spans start at %s", async (rate, start) => {
+  const { at, text, notes } = await importedSpans(
+    traces(1_000, rate, (t, _, random) => {
+      const [from, to] = [start === "arrival" ? t : afterPause(t, 0), afterPause(t, 50 + 100 * random())];
+      return request(t - 5, to + 1, [call("web", { service: "db", name: "get", from, to }, { from: t - 1 })]);
+    }),
+  );
+  expect([at("services.db.pools"), at("services.db.concurrency")]).toEqual([undefined, 10_000]);
+  expect(text).toMatch(/get: .*p100=1[45]\dms.* # measured/);
+  expect(notes).toContain("a pause");
+});
+
+it("does not count the backlog of a pause toward the rate", async () => {
+  const { at } = await importedSpans(
+    traces(2_000, 50, (t) => request(afterPause(t, 0), afterPause(t, 100), [])),
+  );
+  expect(parseFloat(at("clients.users.rate") as string) / 50).toBeCloseTo(1, 1);
+});
+
+it("does not take a slow request that blocks the only slot for a pause", async () => {
+  const acquire = slots(1);
+  const { text, notes } = await importedSpans(
+    traces(1_000, 5, (t, index, random) => {
+      const work = index === 500 ? 4_000 : 50 + 100 * random();
+      return request(t, acquire(t, work) + work, []);
+    }),
+  );
+  expect(text).toContain("concurrency: 1 # measured");
+  expect(notes).not.toContain("pause");
+});

@@ -1,0 +1,63 @@
+/** Finds the pauses of a process. The requests that a pause stalls look as if they had all waited for one slot. */
+import { percentile } from "../../base/index.ts";
+import { callTimeOf, sortedOf } from "./policies.ts";
+import { requestsOf, type Request, type Service } from "./requests.ts";
+
+/** A pause lasts at least this time, and this many times as long as is usual. */
+const [MIN_PAUSE_US, MIN_PAUSE_RATIO] = [1e6, 5];
+/** Fewer stalled requests can be slow by chance. */
+const MIN_STALLED = 3;
+
+const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
+/** A paused process starts its spans late, but the client spans show when the requests were sent. */
+const arrivalOf = (request: Request): number =>
+  request.endUs - Math.max(durationOf(request), callTimeOf(request));
+
+/** Marks the requests that a pause stalled, and their callers, as part of an outage. Returns the number of the former. */
+export function markPauses(service: Service, toleranceUs: number): number {
+  const timed = requestsOf(service).filter(
+    (one) => one.outage === undefined && one.source !== "lost" && !one.isMistimed,
+  );
+  if (timed.every((one) => one.endUs - arrivalOf(one) < MIN_PAUSE_US)) return 0;
+  const mediansUs = new Map(
+    Array.from(
+      Map.groupBy(timed, ({ endpoint }) => endpoint),
+      ([endpoint, own]) => [endpoint, percentile(sortedOf(own.map(durationOf)), 0.5)],
+    ),
+  );
+  const stalled = [...Map.groupBy(timed, ({ instance }) => instance).values()]
+    .flatMap(findStalls)
+    .filter(
+      ({ requests, stallUs }) =>
+        requests.filter(({ endpoint }) => stallUs > MIN_PAUSE_RATIO * mediansUs.get(endpoint)!).length >=
+          MIN_STALLED && !isSerial(requests, toleranceUs),
+    )
+    .flatMap(({ requests }) => requests);
+  for (const request of stalled)
+    for (let one: Request | undefined = request; one !== undefined; one = one.caller)
+      one.outage ??= "timeout";
+  return new Set(stalled).size;
+}
+
+/** Returns the unusually long periods in which a process had requests but ended none, with those requests. */
+function findStalls(requests: Request[]): { requests: Request[]; stallUs: number }[] {
+  requests.sort((a, b) => a.endUs - b.endUs);
+  const stallsUs = new Float64Array(requests.length);
+  for (let [at, earliestUs] = [requests.length - 1, Infinity]; at >= 0; at--) {
+    earliestUs = Math.min(earliestUs, arrivalOf(requests[at]!));
+    stallsUs[at] = requests[at]!.endUs - Math.max(earliestUs, requests[at - 1]?.endUs ?? -Infinity);
+  }
+  const limitUs = Math.max(MIN_PAUSE_US, MIN_PAUSE_RATIO * percentile(stallsUs.toSorted(), 0.99));
+  return requests.flatMap(({ endUs }, at) =>
+    stallsUs[at]! > limitUs
+      ? { requests: requests.slice(at).filter((one) => arrivalOf(one) < endUs), stallUs: stallsUs[at]! }
+      : [],
+  );
+}
+
+/** Returns whether requests ended one by one in order of arrival, as they do behind a slow request with a limit of 1. */
+function isSerial(requests: readonly Request[], toleranceUs: number): boolean {
+  const ordered = requests.toSorted((a, b) => arrivalOf(a) - arrivalOf(b));
+  const later = ordered.filter(({ endUs }, at) => at === 0 || endUs > ordered[at - 1]!.endUs + toleranceUs);
+  return later.length >= 0.9 * ordered.length;
+}
