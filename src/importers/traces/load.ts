@@ -22,6 +22,8 @@ export interface Load {
   /** Whether some requests are known to be missing from the traces. */
   readonly isSampled: boolean;
   readonly isEvenlySpaced: boolean;
+  /** Whether the number of requests in flight stays in a narrow range. A queue of independent arrivals drains or grows. */
+  readonly isBounded: boolean;
   /** The number of requests that one traced request stands for, by the sampling rate of its trace. */
   readonly weightOf: (request: Request) => number;
   /** Set if only some traces state a sampling rate, to a phrase on that. The other weights are then a guess. */
@@ -128,10 +130,14 @@ export function inferLoad(
     notes.push(
       "The requests arrive evenly spaced, as from a load generator such as k6. The scenario uses Poisson arrivals, as from independent users, which overload a system sooner. The latency comparison uses `arrivals: constant`.",
     );
-  const users = isEvenlySpaced ? undefined : closedLoopUsersOf(recording, toleranceUs);
+  const inFlight = inFlightOf(recording, toleranceUs);
+  const isBounded =
+    inFlight.length >= MIN_SPACING_SAMPLES &&
+    2 * (percentile(inFlight, 0.1) + 1) > percentile(inFlight, 0.9) + 1;
+  const users = isEvenlySpaced ? undefined : closedLoopUsersOf(inFlight, recording.length);
   if (users !== undefined)
     notes.push(
-      `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals at the same rate, which do not slow down with the system, so its latency can be much higher.`,
+      `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals, which do not slow down with the system, so its latency can be much higher.`,
     );
   if (variation > BURSTY_VARIATION && !isDamaged)
     notes.push(
@@ -173,6 +179,7 @@ export function inferLoad(
     toUs: endUs,
     isSampled,
     isEvenlySpaced,
+    isBounded,
     weightOf,
     weightDoubt,
     ratePerRequest,
@@ -181,19 +188,22 @@ export function inferLoad(
   };
 }
 
-/** Returns the number of users if most requests arrive when exactly one of them is idle. Independent arrivals rarely reach their peak. */
-function closedLoopUsersOf(entries: readonly Request[], toleranceUs: number): number | undefined {
-  if (entries.length < MIN_SPACING_SAMPLES) return undefined;
+/** Returns how many others each successful request found in flight, in ascending order. */
+function inFlightOf(entries: readonly Request[], toleranceUs: number): Float64Array {
   const admitted = entries.filter(({ hasFailed }) => !hasFailed);
   const counts = overlapsOf(
     admitted.map(({ startUs }) => startUs),
     admitted.map(({ endUs }) => endUs),
     toleranceUs,
   );
-  const most = counts.reduce((peak, count) => Math.max(peak, count), 0);
-  return most > 0 && 2 * counts.filter((count) => count === most).length > entries.length
-    ? most + 1
-    : undefined;
+  return new Float64Array(counts).sort();
+}
+
+/** Returns the number of users if most requests arrive when exactly one of them is idle. Independent arrivals rarely reach their peak. */
+function closedLoopUsersOf(inFlight: Float64Array, requests: number): number | undefined {
+  const most = inFlight.at(-1) ?? 0;
+  const atPeak = inFlight.length - inFlight.indexOf(most);
+  return requests >= MIN_SPACING_SAMPLES && most > 0 && 2 * atPeak > requests ? most + 1 : undefined;
 }
 
 /** A request that lasts this many times the median of its endpoint is not merely slow. */

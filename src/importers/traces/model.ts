@@ -3,6 +3,7 @@ import {
   addToGroup,
   asRecord,
   formatList,
+  formatPercent,
   groupDigits,
   mean,
   percentile,
@@ -67,7 +68,7 @@ export interface MeasuredLatency {
   readonly p99Us: number | undefined;
   /** The fraction of all its requests that failed. */
   readonly errorRate: number;
-  /** Its successful requests per second, scaled up if the traces are a sample. 0 if it is not known. */
+  /** Its successful requests per second at the scenario's load. 0 if it is not known. */
   readonly goodput: number;
 }
 
@@ -107,6 +108,10 @@ const TRANSACTION =
   "the scenario releases a connection between calls, so its capacity is too high if a transaction holds it";
 const BYPASS = "its requests wait for a slot only in the scenario";
 const LATE_ENDS = "spans go on long after the response, and callers wait for that time only in the scenario";
+/** A limit is saturated if this fraction of the requests waits for it. */
+const SATURATED = 0.9;
+/** The fraction of a saturated closed loop's throughput that the scenario offers. At all of it, the queue would diverge. */
+const STABLE_LOAD = 0.8;
 /** A run has about this many requests, within these durations. */
 const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
 
@@ -174,6 +179,8 @@ class ModelBuilder {
   readonly #callers = new Map<Service, Map<string, PolicyBounds>>();
   /** The endpoints whose steps are approximate, by the reason. */
   readonly #caveats = new Map<string, string[]>();
+  /** The scenario's load as a fraction of the recorded one. */
+  #loadScale = 1;
 
   constructor(graph: CallGraph, load: Load, shedding: ReadonlyMap<Service, Shedding>) {
     // A sample shows too few requests in flight, and a queue of that size would reject too many.
@@ -212,6 +219,13 @@ class ModelBuilder {
       this.#graph.notes.push(
         `Requests are slower when others are in flight, but no limit explains all of it, in ${formatList(contended)}. The cause can be a shared CPU, a lock, a slow period, replicas without instance IDs, or traces that are a sample (see \`--sampling-rate\`). Their service times include these waits, and their capacity is uncertain.`,
       );
+    const saturated = this.#services.filter((service) => this.#isSaturated(service)).map(labelOf);
+    if (saturated.length > 0) {
+      this.#loadScale = STABLE_LOAD;
+      this.#graph.notes.push(
+        `Nearly all requests wait in ${formatList(saturated)}, but the queue does not grow, as in a load test with a closed loop of users. The recorded rate is then the capacity, at which the queue of Poisson arrivals diverges. The scenario assumes ${formatPercent(STABLE_LOAD)} of that rate, so its latency differs from the recorded one.`,
+      );
+    }
     const section = sectionOf(this.#settings, "services");
     for (const [at, service] of this.#services.entries())
       section.set(this.#names.get(service)!, this.#serviceOf(service, limits[at]!));
@@ -251,6 +265,22 @@ class ModelBuilder {
       this.#waitedFor.has(service) ||
       endpointsOf([service]).some((endpoint) => this.#waiting.has(endpoint))
     );
+  }
+
+  /** Returns whether a closed loop keeps a service's slots, or the connections to it, busy all the time. */
+  #isSaturated(service: Service): boolean {
+    const { isBounded, fromUs, toUs } = this.#load;
+    // A bounded queue also keeps the number in flight constant, and a consumer's backlog does not slow down the users.
+    if (!isBounded || this.#shedding.has(service)) return false;
+    const { insideUs, delayed } = this.#waits;
+    const requests = requestsOf(service).filter(({ startUs }) => startUs >= fromUs && startUs <= toUs);
+    const waited = requests.filter(
+      (one) =>
+        one.outcome !== "timeout" &&
+        one.topic === undefined &&
+        (one.queuedUs > 0 || insideUs.has(one) || delayed.has(one)),
+    );
+    return waited.length > SATURATED * requests.length;
   }
 
   #pathOf(endpoint: Endpoint): string {
@@ -689,7 +719,8 @@ class ModelBuilder {
         ? this.#names.get(service)!
         : this.#systemNames.claimSystem(groups.size === 1 ? "users" : `${this.#names.get(service)!}-users`);
       const { perSecond, ...rate } = this.#load.rateOf(entries);
-      total += perSecond;
+      const offered = Number((this.#loadScale * perSecond).toPrecision(3));
+      total += offered;
       const shares = Array.from(
         Map.groupBy(typical, ({ endpoint }) => endpoint),
         ([endpoint, own]) => ({
@@ -706,7 +737,16 @@ class ModelBuilder {
       group.set("calls", {
         value: mix.length === 1 ? this.#pathOf(shares[0]!.endpoint) : this.#names.get(target)!,
       });
-      group.set("rate", rate);
+      group.set(
+        "rate",
+        this.#loadScale === 1
+          ? rate
+          : {
+              value: `${offered}/s`,
+              basis: "assumed",
+              detail: `a closed loop saturated the system at ${perSecond}/s`,
+            },
+      );
       const { weightDoubt } = this.#load;
       if (mix.length > 1)
         group.set("mix", {
@@ -790,7 +830,7 @@ class ModelBuilder {
         p50Us: percentile(times, 0.5),
         p99Us: isCensored ? undefined : percentile(times, 0.99),
         errorRate: 1 - sum(succeeded.map(weightOf)) / sum(requests.map(weightOf)),
-        goodput: recorded.length > 0 ? this.#load.throughputOf(succeeded) : 0,
+        goodput: recorded.length > 0 ? this.#loadScale * this.#load.throughputOf(succeeded) : 0,
       },
     ];
   }

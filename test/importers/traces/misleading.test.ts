@@ -132,6 +132,31 @@ describe("limits", () => {
     expect(capacityOf(scenario) / 40).toBeCloseTo(1, 1);
   });
 
+  it.each([
+    { limit: 4, count: 12, thinkMs: 0 },
+    { limit: 4, count: 50, thinkMs: 500 },
+    { limit: 1, count: 8, thinkMs: 20 },
+  ])("offers less than the capacity that a closed loop saturates: %j", async ({ limit, count, thinkMs }) => {
+    const acquire = slots(limit);
+    const users = Array.from({ length: count }, (_, at) => 10 + at);
+    const { at, text, notes, scenario } = await importedSpans(
+      traces(2_000, 1, (_, __, random) => {
+        const [t, work] = [Math.min(...users), workOf(random)];
+        const end = acquire(t, work) + work;
+        users[users.indexOf(t)] = end + 7 - thinkMs * Math.log(random());
+        return around(db(t, end));
+      }),
+    );
+    expect(text).toMatch(/rate: .* # assumed: a closed loop/);
+    expect(notes).toContain("The recorded rate is then the capacity");
+    expect(capacityOf(scenario) / (10 * limit)).toBeCloseTo(1, 1);
+    expect(parseFloat(at("clients.users.rate") as string) / (10 * limit)).toBeCloseTo(0.8, 1);
+  });
+
+  it.each([38, 48])("measures a rate of %i independent arrivals at a capacity of 40", async (rate) => {
+    expect((await importedSpans(fifo(2_000, rate))).text).toMatch(/rate: .* # measured/);
+  });
+
   it("finds a lock that is released before a call, and no limit on slots", async () => {
     const acquire = slots(1);
     const { at, scenario } = await importedSpans(
