@@ -442,6 +442,12 @@ function partOf({ arrivalsUs, endsUs, elapsedUs, classes }: Visits, ...fractions
 const explainsDelays = ({ waited, slope, slopeError }: Fit): boolean =>
   waited >= MIN_WAITED && Math.abs(slope - 1) <= MAX_SLOPE_DEVIATION && slope > Z * slopeError;
 
+/** Returns whether visits pass one at a time. Unlike the test for contention, this needs only a few short waits. */
+export function hasLock(replicas: readonly Visits[], toleranceUs: number): boolean {
+  const fit = fitOf(replicas, (visits) => fifoWaitsOf(1, visits), toleranceUs);
+  return fit.violations === 0 && fit.slope > 1 - MAX_SLOPE_DEVIATION && fit.slope > Z * fit.slopeError;
+}
+
 /** The number of periods in which a limit is tested separately. */
 const PERIODS = 4;
 

@@ -657,11 +657,8 @@ class ModelBuilder {
     if (!this.#pools.has(service)) return false;
     const reusing = requests.filter(({ calls }) => {
       const pooled = calls.filter((call) => isSynchronous(call) && this.#poolOfCall(call) !== undefined);
-      return pooled.some(
-        (call, at) =>
-          at > 0 &&
-          call.endpoint.service === pooled[0]!.endpoint.service &&
-          call.sentUs >= pooled[0]!.receivedUs,
+      return [...Map.groupBy(pooled, (call) => this.#poolOfCall(call)).values()].some(
+        (own) => own.length > 1 && own.at(-1)!.sentUs >= own[0]!.receivedUs,
       );
     });
     return 10 * reusing.length > requests.length;

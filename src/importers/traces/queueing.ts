@@ -11,7 +11,16 @@ import {
   pushOnHeap,
   sum,
 } from "../../base/index.ts";
-import { findLimit, overlapsOf, peakOverlap, residualOfWork, Z, type Limit } from "./concurrency-limit.ts";
+import {
+  findLimit,
+  hasLock,
+  type Visits,
+  overlapsOf,
+  peakOverlap,
+  residualOfWork,
+  Z,
+  type Limit,
+} from "./concurrency-limit.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK, type Observation } from "./independence.ts";
 import { attemptsOf, callTimeOf, endsAtTimeout, lastAttemptOf, sortedOf } from "./policies.ts";
 import { requestsOf, type Endpoint, type Request, type Service } from "./requests.ts";
@@ -342,9 +351,17 @@ export function hasWaitsBetweenCalls(
     }
   }
   const slackUs = SLACK * mean(timed.map((one) => durationOf(one) - one.queuedUs)) + toleranceUs;
-  return [...gaps.values()]
-    .flatMap((byNext) => [...byNext.values()])
-    .some((same) => dependsOnLoad(observationsOf(same, toleranceUs), slackUs));
+  return [...gaps].some(([before, byNext]) =>
+    [...byNext.values()].some((same) => {
+      const replicas = Array.from(Map.groupBy(same, ({ instance }) => instance).values(), visitsOf);
+      const observations = replicas.flatMap((one) => observationsOf(one, toleranceUs));
+      // `findServerLimit` has tested the work before the first call for a lock.
+      return (
+        dependsOnLoad(observations, slackUs) ||
+        (before !== undefined && hasLock(replicas, toleranceUs + HANDOFF_US))
+      );
+    }),
+  );
 }
 
 interface Gap {
@@ -353,16 +370,18 @@ interface Gap {
   readonly toUs: number;
 }
 
-const observationsOf = (gaps: readonly Gap[], toleranceUs: number): Observation[] =>
-  [...Map.groupBy(gaps, ({ instance }) => instance).values()].flatMap((own) => {
-    own.sort((a, b) => a.fromUs - b.fromUs);
-    const inFlight = overlapsOf(
-      own.map(({ fromUs }) => fromUs),
-      own.map(({ toUs }) => toUs),
-      toleranceUs,
-    );
-    return own.map(({ fromUs, toUs }, at) => ({ us: toUs - fromUs, load: inFlight[at]! }));
-  });
+function visitsOf(gaps: Gap[]): Visits {
+  gaps.sort((a, b) => a.fromUs - b.fromUs);
+  return {
+    arrivalsUs: new Float64Array(gaps.map(({ fromUs }) => fromUs)),
+    endsUs: new Float64Array(gaps.map(({ toUs }) => toUs)),
+    elapsedUs: new Float64Array(gaps.map(({ fromUs, toUs }) => toUs - fromUs)),
+    classes: gaps.map(() => 0),
+  };
+}
+
+const observationsOf = ({ arrivalsUs, endsUs, elapsedUs }: Visits, toleranceUs: number): Observation[] =>
+  Array.from(overlapsOf(arrivalsUs, endsUs, toleranceUs), (load, at) => ({ us: elapsedUs[at]!, load }));
 
 /** Returns the time that a request works before its first call and after its last. */
 function outerWorkOf(request: Request): [leadUs: number, tailUs: number] {

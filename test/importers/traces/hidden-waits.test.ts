@@ -115,6 +115,49 @@ describe("a pool", () => {
   });
 });
 
+describe("a lock", () => {
+  /** Returns requests that hold a lock for `meanMs` on average, from 100 ms after their start. */
+  function locked(
+    count: number,
+    meanMs: number,
+    utilization: number,
+    callsOf: (t: number, from: number, to: number) => Span[],
+    limit = 1,
+  ): Span[] {
+    const acquire = slots(limit);
+    return traces(count, (1_000 * utilization) / meanMs, (t, _, random) => {
+      const work = (workOf(random) * meanMs) / 100;
+      const from = acquire(t + 100, work);
+      return web(t, from + work + 100, callsOf(t, from, from + work));
+    });
+  }
+  const log = (from: number, to: number): Span => call("web", { ...db(from + 1, to - 1), service: "log" });
+  const around = (t: number, _: number, to: number): Span[] => [query(t, t + 100), log(to, to + 100)];
+
+  it.each([
+    [300, 100, 0.05],
+    [1_500, 10, 0.1],
+  ])(
+    "between two calls is noticed in %i requests that hold it for %i ms, at a utilization of %d",
+    async (...load) => {
+      const { text } = await importedSpans(locked(...load, around));
+      expect(text).toMatch(/home:.* # assumed: .*include waits/);
+      expect(text).toMatch(/web:\n *concurrency: 10000 # assumed: unexplained waits/);
+      expect((await importedSpans(locked(...load, around, 100))).text).toMatch(/home:.* # measured/);
+    },
+  );
+
+  it("across calls to two services does not leave the steps measured", async () => {
+    const { text } = await importedSpans(
+      locked(1_000, 100, 0.3, (_, from, to) => [
+        query(from, 0.7 * from + 0.3 * to),
+        log(0.3 * from + 0.7 * to, to),
+      ]),
+    );
+    expect(text).toMatch(/home:.* # assumed: .*if a transaction holds it/);
+  });
+});
+
 it("measures a limit whose wait precedes the server span if nearly all requests wait", async () => {
   const acquire = slots(1);
   const { text, scenario } = await importedSpans(
