@@ -464,7 +464,7 @@ const SAMPLE_SIZES: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^server-(latency |error|degraded)/, ["server-requests"]],
   [/^call-(latency |error|degraded)/, ["calls"]],
   [/^(stale-reads|fresh-reads|staleness|resurrected-keys)/, ["reads-ok"]],
-  [/^(degraded-rate|discarded-writes)$/, ["operations-ok"]],
+  [/^(degraded-rate|discarded-writes|lost-updates|lost-increments)$/, ["operations-ok"]],
   [/^hit-ratio$/, ["cache-hits", "cache-misses"]],
 ];
 
