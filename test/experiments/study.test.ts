@@ -137,6 +137,16 @@ describe("requirements", () => {
       "with: { clients.users.policy.timeout: 5ms }, require: metric(call-latency p99 to 9s) < 6ms",
       /omits [\d,]+ failed requests/,
     ],
+    [
+      "an outage still uses the error budget at the end",
+      "with: { clients.users.policy.timeout: 1s, clients.users.slo: 99% }, faults: [{ at: 4s, crash: s1 }], require: metric(error-budget) < 1%",
+      /still missed at the end/,
+    ],
+    [
+      "the clients are paused during an outage",
+      "faults: [{ at: 4s, crash: s1, for: 3s }, { at: 4s, pause: users, for: 3s }], require: metric(availability to 9s) > 60%",
+      /stops or slows the client "users"/,
+    ],
     ["a negated limit has too few requests", "require: not (metric(error-rate) > 0.01%)", /needs 29956/],
     [
       "an alternative has too few requests",

@@ -132,6 +132,21 @@ run: { until: 4s }`,
     expect(stuck).toContain("Autoscaling does not help api");
   });
 
+  it.each([false, true])(
+    "says that a limit can be that of a cold start, unless the cache is warm (%s)",
+    async (warm) => {
+      const text = await textOf(
+        "capacity",
+        `services:
+  cache: { program: cache, calls: db, warm: ${warm} }
+  db: { concurrency: 1, serviceTime: 100ms }
+clients: { users: { calls: cache, rate: 5/s, keys: 100, mix: { read: 9, write: 1 }, policy: { timeout: 1s } } }
+run: { until: 2s }`,
+      );
+      expect(text.includes("limits of a cold start")).toBe(!warm);
+    },
+  );
+
   it("grows closed-loop clients in number", async () => {
     // Each client holds a slot for 200 ms of every 2 s, so 20 clients fill 2 slots.
     const text = await textOf("capacity", small(API, "users: { calls: api, count: 5, thinkTime: 1800ms }"));

@@ -64,6 +64,7 @@ async function runStudy(name: string, flags: StudyFlags): Promise<ExitCode> {
   const study = new Study({ ...flags, candidates: flags.candidate });
   const { errors, ended, wallMs } = await executeExperiment(study, studyJobs(source.value), flags, {
     timeLimitMs: timeLimitMs.value,
+    logsProgress: true,
   });
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = study.result();

@@ -55,6 +55,8 @@ export interface GrowthPlan {
   readonly hasVaryingLoad: boolean;
   /** Whether `rate` is the sum of peaks that may occur at different times. */
   readonly addsPeaks: boolean;
+  /** The caches that are empty at the start of a run. */
+  readonly coldCaches: readonly string[];
   /** In the order in which they saturate. Those without a known limit come first. */
   readonly resources: readonly ResourceLimit[];
   /** An autoscaler is ineffective if its service saturates before its metric exceeds the target. */
@@ -270,6 +272,9 @@ function planGrowth(
     hasClosedLoop,
     hasVaryingLoad: groups.some(({ isVarying }) => isVarying),
     addsPeaks: groups.filter(({ isVarying }) => isVarying).length > 1,
+    coldCaches: systemsOf(scenario.document).flatMap(({ name = "", program, settings }) =>
+      program.forwarding?.initialEntries?.(settings.options) === 0 ? name : [],
+    ),
     resources,
     autoscalers: autoscaled.map(({ name, maxReplicas, isEffective }) => ({ name, maxReplicas, isEffective })),
     removed: [

@@ -13,7 +13,7 @@ import {
 import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
-import { describeRamp, failingSystemsOf } from "../study/short-run.ts";
+import { describeRamp, describeStalledClients, failingSystemsOf } from "../study/short-run.ts";
 import { longRunSettings, parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
 
@@ -34,6 +34,8 @@ export interface SloRun {
   readonly hasFaults: boolean;
   /** The names of the closed-loop client groups. */
   readonly closedLoop: readonly string[];
+  /** Describes a fault that keeps a client from sending. */
+  readonly stalled: string | undefined;
   /** The number of random failures of each system in which they continue throughout the run. */
   readonly failureCounts: readonly number[];
   /** The time from which all steady groups send. Without faults, attainment counts only what completes later. */
@@ -95,6 +97,7 @@ export function runSloJob(
     closedLoop: clientGroupsOf(document).flatMap(({ name = "workload", workload }) =>
       "thinkTime" in workload ? name : [],
     ),
+    stalled: describeStalledClients(parsed.value),
     timesUs,
     failureCounts: failing.map((system) => planFailures([system], untilUs, seed).length),
     steadyFromUs,

@@ -35,6 +35,7 @@ import { planStudy, type StudyPlan } from "./plan.ts";
 import {
   describeRareDelay,
   describeRareFailures,
+  describeStalledClients,
   repairTimeUs,
   whyShortForCost,
   whyShortForRequests,
@@ -98,6 +99,8 @@ type Report = ReturnType<typeof evaluateRun>;
 
 /** The metrics that are only lower bounds if some traffic is not billed. */
 const TRAFFIC_COSTS = ["cost", "traffic-cost", "cost-per-million-requests"];
+/** The metrics that look better if clients send nothing during an outage. */
+const CLIENT_OUTCOME = /^(availability|(call-)?error-|(\w+-)?latency )/;
 /** The metrics that do not depend on the requests. */
 const FIXED_COSTS = ["replica-cost", "storage-cost"];
 
@@ -212,6 +215,11 @@ function measure(
     const requests = objective
       ? [objective.request]
       : referencesIn(claim!.expression).flatMap(({ metric }) => metric ?? []);
+    const stalled = requests
+      .map(({ name, of }) => CLIENT_OUTCOME.test(name) && describeStalledClients(scenario, of))
+      .find((text) => typeof text === "string");
+    if (stalled !== undefined && result?.verdict === "valid")
+      return { value: null, ...measured, verdict: "unknown", evidence: stalled };
     const short = requests.map(whyShort).find(Boolean);
     if (short !== undefined && (result?.verdict ?? "valid") === "valid")
       return {

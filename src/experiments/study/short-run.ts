@@ -18,6 +18,7 @@ import {
   planFailures,
   sampledSystems,
   systemsOf,
+  Topology,
   unfinishedChange,
   type Run,
   type Scenario,
@@ -83,6 +84,32 @@ export function whyShortForCost(
   return deferred === undefined
     ? describeRisingLoad(scenario, run)
     : `${deferred.cause}, so use longer runs, or start the metric later with \`from\``;
+}
+
+/**
+ * Describes a fault that stops or slows a client. The requests that it does not send cannot show an outage.
+ *
+ * @param of - The names of the clients that matter. Default: all.
+ */
+export function describeStalledClients(scenario: Scenario, of?: readonly string[]): string | undefined {
+  const names = new Topology(scenario).groups.flatMap(({ name, clients }) => {
+    const own = clients.filter((client) => of?.includes(client) !== false);
+    return own.length === 0 ? [] : [name, ...own];
+  });
+  return scenario.document.faults.flatMap((fault) => {
+    const targets =
+      "pause" in fault
+        ? fault.pause
+        : "crash" in fault
+          ? fault.crash
+          : "slow-node" in fault
+            ? fault["slow-node"]
+            : [];
+    const client = fault.disabled ? undefined : targets.find((name) => names.includes(name));
+    return client === undefined
+      ? []
+      : `a fault stops or slows the client "${client}", and the requests that it does not send cannot fail`;
+  })[0];
 }
 
 export function isBilledByUse({ document: { prices } }: Scenario): boolean {

@@ -136,7 +136,14 @@ async function readFiles(
     line: 0,
     column: 0,
   };
-  if (spans === 0) return err([{ ...location, problem: "found no spans", accepted: TRACE_FORMATS }]);
+  if (spans === 0)
+    return err([
+      {
+        ...location,
+        problem: `found no spans${isDamaged ? " before the data is damaged or ends early" : ""}`,
+        accepted: TRACE_FORMATS,
+      },
+    ]);
   const problem =
     length === 0
       ? `none of the spans is usable: ${formatWordList(dropped)}`

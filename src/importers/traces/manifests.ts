@@ -64,13 +64,18 @@ export function readManifests(file: string, text: string): Result<Manifest[], In
     } catch (caught) {
       return fail(document.range[0], (caught as Error).message);
     }
+    if (typeof objects.at(-1) === "string")
+      return fail(
+        document.range[0],
+        "a document is plain text instead of an object. The file may be truncated",
+      );
   }
   return ok(
     objects
       .flatMap((object) => (Array.isArray(asRecord(object)["items"]) ? asRecord(object)["items"] : object))
       .filter(isRecord)
       .map(({ kind, metadata, spec }) => ({
-        kind: textOf(kind) || "object",
+        kind: textOf(kind) || "objects without a kind",
         name: textOf(asRecord(metadata)["name"]),
         namespace: textOf(asRecord(metadata)["namespace"]),
         spec: asRecord(spec),

@@ -102,6 +102,7 @@ const WORKERS = "workers";
 const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
 const CHANGED_WORK =
   "its service time or its limit changes during the recording, and the scenario has an average";
+const CHANGED_CALLS = "the calls that it makes change during the recording, and the scenario has the average";
 const CHANGED_ERRORS =
   "its error rate changes during the recording, as in a partial outage, and the scenario has the average";
 const TRANSACTION =
@@ -629,6 +630,7 @@ class ModelBuilder {
         ...(hasRisingErrors ? [RISING_ERRORS] : []),
         ...(changes.get(endpoint)!.work ? [CHANGED_WORK] : []),
         ...(changes.get(endpoint)!.errors && !hasRisingErrors ? [CHANGED_ERRORS] : []),
+        ...(changes.get(endpoint)!.calls ? [CHANGED_CALLS] : []),
         ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),

@@ -358,6 +358,9 @@ export function findStricterPolicies(
   return stricter;
 }
 
+/** More occasions on which calls outlast a timeout are not due to pauses of the caller. */
+const MAX_PAUSES = 3;
+
 function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
   const times = sortedOf(attempts.filter(({ outcome }) => outcome === "timeout").map(callTimeOf));
   const answered = attempts.filter(({ outcome }) => outcome !== "timeout");
@@ -366,13 +369,19 @@ function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
     const firedUs = percentile(times, 0.1);
     const roundUs = Number(firedUs.toPrecision(2));
     const timeoutUs = Math.abs(firedUs - roundUs) <= 0.01 * roundUs + toleranceUs ? roundUs : firedUs;
-    const later = answered.filter(
-      (one) => callTimeOf(one) > (1 + TIMEOUT_SPREAD) * timeoutUs + toleranceUs,
+    const isLate = (one: Request): boolean =>
+      callTimeOf(one) > (1 + TIMEOUT_SPREAD) * timeoutUs + toleranceUs;
+    const later = answered.filter(isLate).length;
+    // The calls that one pause delays end together. Those with a longer timeout end at unrelated times.
+    const pauses = sortedOf(
+      answered.filter((one) => one.hasClientSpan && isLate(one)).map(({ receivedUs }) => receivedUs),
+    ).filter(
+      (us, at, all) => at === 0 || us - all[at - 1]! > TIMEOUT_SPREAD * timeoutUs + toleranceUs,
     ).length;
     // If the caller's process pauses, a response can be handled before the timer that has expired.
     const mayBeLater = (times.length >= 5 ? 0.2 * times.length : 0) + 0.001 * answered.length;
     const isSharp = percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * firedUs + toleranceUs;
-    if (isSharp && later <= mayBeLater)
+    if (isSharp && later <= mayBeLater && pauses <= MAX_PAUSES)
       return measured(formatMeasured(timeoutUs), `fired ${pluralize(times.length, "time")}`);
     const when = isSharp ? formatMeasured(timeoutUs) : "different times";
     return {
@@ -478,9 +487,11 @@ const MIN_BACKOFFS = 10;
 
 function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][] {
   const waits = chains.flatMap((chain) =>
-    chain
-      .slice(1)
-      .map((retry, index) => ({ index, us: Math.max(0, retry.sentUs - chain[index]!.receivedUs) })),
+    chain.slice(1).map((retry, index) => ({
+      index,
+      us: Math.max(0, retry.sentUs - chain[index]!.receivedUs),
+      atUs: retry.sentUs,
+    })),
   );
   const [first, second, ...later] = Array.from(Map.groupBy(waits, ({ index }) => index).values(), (group) =>
     sortedOf(group.map(({ us }) => us)),
@@ -499,7 +510,12 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
     last < 0 ? Infinity : percentile(later[last]!, 0.5) / Math.max(1, percentile(first!, 0.5));
   const isCapped = growth !== undefined && growth > 1.25 && lastGrowth < 0.7 * growth ** (last + 2);
   const cap = formatMeasured(Number((backoffUs * Math.max(1, isCapped ? lastGrowth : 1)).toPrecision(2)));
-  return [
+  // Use a round factor unless the medians of the waits rule it out.
+  const error = Math.max(0.05, hasJitter ? (2 * (1 - lowest)) / Math.sqrt(second?.length ?? 1) : 0);
+  const ratio = Math.max(1, growth ?? 2);
+  const round = Math.round(2 * ratio) / 2;
+  const multiplier = Math.abs(round - ratio) <= error * ratio ? round : Number(ratio.toFixed(1));
+  const findings: [string, Finding][] = [
     ...(isCapped ? [["maxBackoff", measured(cap, "later waits stopped growing")] as [string, Finding]] : []),
     [
       "initialBackoff",
@@ -515,11 +531,26 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
         basis: first!.length < MIN_BACKOFFS ? "assumed" : "measured",
       },
     ],
-    [
-      "multiplier",
-      growth === undefined
-        ? { value: 2, basis: "assumed" }
-        : measured(Math.max(1, Math.round(2 * growth) / 2)),
-    ],
+    ["multiplier", { value: multiplier, basis: growth === undefined ? "assumed" : "measured" }],
   ];
+  const fits = Array.from(Map.groupBy(waits, ({ index }) => index)).every(([index, group]) => {
+    if (index > 0 && growth === undefined) return true;
+    const longestUs = backoffUs * Math.min(multiplier ** index, isCapped ? lastGrowth : Infinity);
+    const all = group.toSorted((a, b) => a.atUs - b.atUs).map(({ us }) => us);
+    // The latest waits show a change too late in the recording to affect the quantiles of all.
+    return [all, all.slice(-2 * MIN_BACKOFFS)].every((some) =>
+      isUniform(sortedOf(some), (hasJitter ? lowest : 1) * longestUs, longestUs),
+    );
+  });
+  const detail = "the waits fit no single exponential backoff; it may have changed";
+  return fits ? findings : findings.map(([key, { value }]) => [key, { value, basis: "assumed", detail }]);
+}
+
+/** Returns whether sorted waits can come from a uniform range, given their number and the delay of timers. */
+function isUniform(waitsUs: Float64Array, lowUs: number, highUs: number): boolean {
+  // The critical value of the Kolmogorov-Smirnov test at a level of 0.1%.
+  const slackUs = (2 * (highUs - lowUs)) / Math.sqrt(waitsUs.length) + 0.15 * highUs + MIN_OUTLASTING_US;
+  return (waitsUs.length < MIN_BACKOFFS ? [0.5] : [0.15, 0.3, 0.5, 0.7, 0.85]).every(
+    (at) => Math.abs(percentile(waitsUs, at) - lowUs - at * (highUs - lowUs)) <= slackUs,
+  );
 }

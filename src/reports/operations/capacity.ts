@@ -205,7 +205,11 @@ function describeSaturation(
         : `, which it reaches ${formatWhen(low, low, growth)}`;
     return `${opening} **no limit was found** up to a load of ${doc.link(formatLoad(low, low, plan), run)}${when}.`;
   }
-  return `${opening} **${escape(bottleneck ?? "the system")} saturates ${doc.link(formatLimit(projection, saturation), run)}**.`;
+  const cold =
+    plan.coldCaches.length === 0
+      ? ""
+      : ` Every run starts with nothing in ${escape(formatList(plan.coldCaches.map((name) => `"${name}"`)))}, so these can be the limits of a cold start. To plan for a running system, set \`warm: true\`.`;
+  return `${opening} **${escape(bottleneck ?? "the system")} saturates ${doc.link(formatLimit(projection, saturation), run)}**.${cold}`;
 }
 
 function describeSlo(projection: Projection, searches: readonly LoadLimits[]): string {
@@ -252,7 +256,7 @@ function compareWithEstimate(
   const estimate = `${escape(nameOf(first))} at ${doc.link(formatLoad(from, to, plan), today)}`;
   if (from > TOLERANCE * high)
     return [
-      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries and uneven load"}, so the table is too optimistic.`,
+      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries and uneven load"}${plan.coldCaches.length === 0 ? ", so the table is too optimistic" : ", and the filling of caches"}.`,
     ];
   if (TOLERANCE * to < low)
     return [`The simulation sustains more than the first estimated limit, ${estimate}.`];

@@ -34,7 +34,8 @@ interface Group {
   readonly runs: readonly GroupSlo[];
   /** The runs without faults. Empty if the group itself is a temporary change in traffic. */
   readonly normal: readonly GroupSlo[];
-  readonly isClosedLoop: boolean;
+  /** The kind of clients that send fewer requests during the incident, if the group has such clients. */
+  readonly blocked: "closed-loop" | "stalled" | undefined;
   /** Whether some run ends while the incident still spends budget. */
   readonly isOngoing: boolean;
   /** Why the runs do not show whether the incident has ended, although no requests are bad at their end. */
@@ -68,7 +69,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       label,
     );
   const runs = await measure({ isNormal: false }, "Measuring the SLOs");
-  const { hasFaults, closedLoop, timesUs, steadyFromUs, failureCounts } = runs[0]!;
+  const { hasFaults, closedLoop, stalled, timesUs, steadyFromUs, failureCounts } = runs[0]!;
   const rates = runs[0]!.groups.map(({ name, priorRate }) => [name, priorRate] as const);
   const normal = hasFaults
     ? await measure({ isNormal: true, rates }, "Measuring the SLOs without faults")
@@ -150,7 +151,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
         escape(group.slo.name),
         formatObjective(group.slo),
         doc.link(formatAttainment(group.normal, group), normalRun),
-        ...(hasFaults ? [doc.link(formatAttainment(group.runs), run)] : []),
+        ...(hasFaults ? [doc.link(formatAttainment(group.runs, { tooShort: stalled }), run)] : []),
       ]),
     ),
     `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in brackets. One seed was checked for ${LONG_RUN_FACTOR} times as long; slower effects can go unnoticed.` +
@@ -244,7 +245,11 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
       slo: own[0]!,
       runs: own,
       normal: controls,
-      isClosedLoop: runs[0]!.closedLoop.includes(name),
+      blocked: runs[0]!.closedLoop.includes(name)
+        ? "closed-loop"
+        : runs[0]!.stalled === undefined
+          ? undefined
+          : "stalled",
       tooShort: later.change ?? tooShort,
       isMetLater: later.isMet,
       inconclusive: later.harm ?? (hasShown ? undefined : inconclusive),
@@ -383,7 +388,7 @@ function attainmentOf(
   };
 }
 
-function formatAttainment(runs: readonly GroupSlo[], group?: Group): string {
+function formatAttainment(runs: readonly GroupSlo[], group?: Partial<Group>): string {
   if (runs.length === 0) return "No requests";
   const { text, verdict } = attainmentOf(runs, group);
   return `${text}: ${{ met: "above target", missed: "below target", undecided: "undecided" }[verdict]}`;
@@ -399,14 +404,14 @@ function formatSteadyUse({ normal: runs, tooShort }: Group): string {
   );
 }
 
-function formatUse({ runs, isOngoing, inconclusive, isClosedLoop }: Group): string {
+function formatUse({ runs, isOngoing, inconclusive, blocked }: Group): string {
   if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
-  return `${isOngoing || isClosedLoop || inconclusive !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
+  return `${isOngoing || (blocked ?? inconclusive) !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
-function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, isClosedLoop }: Group): string {
-  if (isClosedLoop) return "unknown for closed-loop clients";
+function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, blocked }: Group): string {
+  if (blocked !== undefined) return `unknown for ${blocked} clients`;
   if (normal.length === 0) return "unknown, because the group has no normal traffic";
   if (tooShort !== undefined) return "unknown";
   const left = 1 - mean(normal.map(burnRateOf));
@@ -428,7 +433,7 @@ function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, isCl
 }
 
 function headline(group: Group, runs: readonly SloRun[]): string {
-  const { hasFaults, timesUs, failureCounts } = runs[0]!;
+  const { hasFaults, timesUs, failureCounts, stalled } = runs[0]!;
   const subject = `${group.slo.name} (SLO: ${formatObjective(group.slo)})`;
   const usual = group.normal.length === 0 ? undefined : attainmentOf(group.normal, group);
   const isRandom = failureCounts.length > 0;
@@ -454,7 +459,7 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   );
   const alerts =
     fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
-  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}`;
+  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}${stalled === undefined ? "" : ` The incident can be worse: ${stalled}.`}`;
 }
 
 /** Returns whether some runs spend the error budget significantly faster than a burn rate. */

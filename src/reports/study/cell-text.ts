@@ -137,7 +137,7 @@ export function describeMethod({ seeds, confidence, columns, candidates }: Study
   return [
     method,
     ...(hasLongRuns
-      ? [`Metrics without an end time were also checked in runs ${LONG_RUN_FACTOR} times as long.`]
+      ? [`Metrics whose time span has no end were also checked in runs ${LONG_RUN_FACTOR} times as long.`]
       : []),
     ...(hasCosts ? ["Costs are per month."] : []),
   ].join(" ");

@@ -152,6 +152,51 @@ it.each([
   expect(text).toMatch(new RegExp(`maxAttempts: { value: ${attempts}, alternative: 4 }`));
 });
 
+it.each([
+  ["stays the same", 500, "500ms # measured"],
+  ["is raised for the last sixth", 1_000, "30s # assumed"],
+])("measures a timeout only if it %s", async (_, laterMs, expected) => {
+  const { text } = await importedSpans(
+    traces(3_000, 20, (t, index, random) => {
+      const [timeout, work] = [index < 2_500 ? 500 : laterMs, -200 * Math.log(random())];
+      const server = { service: "db", name: "get", from: t + 1, to: t + 1 + work };
+      return work < timeout
+        ? request(t, t + work + 3, [call("web", server)])
+        : request(t, t + timeout + 1, [call("web", server, { to: t + timeout, error: "timeout" })], "failed");
+    }),
+  );
+  expect(text).toContain(`timeout: ${expected}`);
+});
+
+it.each<[string, (retry: number, index: number, random: () => number) => number, RegExp]>([
+  ["grows by 1.6", (retry) => 100 * 1.6 ** retry, /multiplier: 1.6 # measured/],
+  ["has full jitter", (retry, _, random) => 100 * 2 ** retry * random(), /jitter: 0%..100% # measured/],
+  ["grows linearly", (retry) => 100 * (retry + 1), /multiplier: 2 # assumed/],
+  ["changes halfway", (_, index) => (index < 1_200 ? 10 : 300), /jitter: \S+ # assumed/],
+  ["changes at the end", (_, index) => (index < 1_900 ? 10 : 300), /initialBackoff: \S+ # assumed/],
+])("marks a backoff that %s", async (_, backoff, expected) => {
+  const { text } = await importedSpans(
+    traces(2_000, 20, (t, index, random) => {
+      if (index % 10 !== 0) return served(t);
+      const starts = [t];
+      for (let retry = 0; retry < 3; retry++)
+        starts.push(starts.at(-1)! + 500 + backoff(retry, index, random));
+      return request(t, starts.at(-1)! + 502, starts.map(timedOut), "failed");
+    }),
+  );
+  expect(text).toMatch(expected);
+});
+
+it.each<[string, (index: number) => boolean, boolean]>([
+  ["is removed halfway", (index) => index < 600, true],
+  ["every other request makes", (index) => index % 2 === 0, false],
+])("marks an endpoint with a call that %s", async (_, isCalled, isMarked) => {
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) => (isCalled(index) ? served(t) : request(t, t + 1, []))),
+  );
+  expect(/home:.* # assumed: .*the calls that it makes change/.test(text)).toBe(isMarked);
+});
+
 /** Of 3,200 requests, 800 buy, and 80 of those fail in the database. The sample has all failures and 1 in 8 others. */
 const tailSampled = (failureState: string): Span[] =>
   traces(3_200, 20, (t, index) => {

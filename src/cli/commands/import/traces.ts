@@ -175,6 +175,8 @@ async function compare(
   let result: RunResult | undefined;
   const job = { set: comparisonSettings(system), seed: "1", recordsCalls: true };
   const outcome = await executeExperiment(fixedExperiment([[job]]), variantJobs(sourceOf(system)), flags, {
+    unit: "runs  Comparing the latencies",
+    logsProgress: true,
     onResults: ([first]) => (result = first),
   });
   if (!isComplete(outcome)) return undefined;
