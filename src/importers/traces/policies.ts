@@ -510,8 +510,8 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
     last < 0 ? Infinity : percentile(later[last]!, 0.5) / Math.max(1, percentile(first!, 0.5));
   const isCapped = growth !== undefined && growth > 1.25 && lastGrowth < 0.7 * growth ** (last + 2);
   const cap = formatMeasured(Number((backoffUs * Math.max(1, isCapped ? lastGrowth : 1)).toPrecision(2)));
-  // Use a round factor unless the medians of the waits rule it out.
-  const error = Math.max(0.05, hasJitter ? (2 * (1 - lowest)) / Math.sqrt(second?.length ?? 1) : 0);
+  // Use a round factor unless it differs by more than late timers and chance can explain.
+  const error = 0.04 + (hasJitter ? (2 * (1 - lowest)) / Math.sqrt(second?.length ?? 1) : 0);
   const ratio = Math.max(1, growth ?? 2);
   const round = Math.round(2 * ratio) / 2;
   const multiplier = Math.abs(round - ratio) <= error * ratio ? round : Number(ratio.toFixed(1));
