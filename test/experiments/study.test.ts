@@ -259,7 +259,7 @@ run: { until: 10s }`;
       `\n  seeds: 3\n  candidates: { ${candidates.join(", ")} }\n  require: [metric(availability to 10s) > 50%, metric(availability to 10s) > 15%]`,
       `${system}\nfaults: [{ at: 2s, crash: s1 }]`,
     );
-    expect(column(result).map(({ status }) => status)).toEqual(["unknown", "unknown", "missed"]);
+    expect(column(result).map(({ status }) => status)).toEqual(["unknown", "unknown", "unknown"]);
     expect(column(result, 1).map(({ status }) => status)).toEqual(["met", "met", "met"]);
     // Ten clients would have sent a request every 110 ms for 8 s, which is 727. The rate is measured in 2 s.
     expect(
@@ -267,7 +267,9 @@ run: { until: 10s }`;
     ).toBeLessThan(0.1);
     expect(result.candidates[2]!.dominatedBy).toEqual([]);
     // The service is up for 2 of 10 s.
-    for (const { worstCase } of column(result).slice(0, 2)) expect(worstCase).toBeCloseTo(0.2, 1);
+    for (const { range } of column(result)) expect(range![0]).toBeCloseTo(0.2, 1);
+    // With a long timeout, each client has 18 successful requests and one that hangs.
+    for (const { range } of column(result).slice(1)) expect(range![1]).toBeCloseTo(18 / 19, 1);
   });
 
   it.each([
@@ -348,6 +350,18 @@ it("warns if a candidate drops the settings of a system by replacing it", async 
 });
 
 describe("comparisons", () => {
+  it("do not call a gap noise if requests that are still queued leave it open", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  candidates: { fifo: {}, lifo: { services.s.queueDiscipline: lifo } }\n  maximize: availability to 3s",
+      QUEUE.replace("exponential(5ms)", "20ms")
+        .replace("policy: {}", "policy: { timeout: 100s }")
+        .replace("10s }", "3s }"),
+    );
+    const { range, versusBest } = column(result)[1]!;
+    expect(range![0]).toBeCloseTo(0.5, 1);
+    expect([range![1], versusBest!.order]).toEqual([1, "unknown"]);
+  });
+
   it("do not attribute the effect of an override to a design decision", async () => {
     const section = `
   seeds: 3

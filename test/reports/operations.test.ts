@@ -147,6 +147,18 @@ run: { until: 2s }`,
     },
   );
 
+  it("finds the limit of a caller's quota that outlasts the runs", async () => {
+    const text = await textOf(
+      "capacity",
+      `services:
+  api: { concurrency: 16, serviceTime: 20ms, calls: psp, policy: { timeout: 200ms, rateLimit: 30000/10min } }
+  psp: { concurrency: 64, serviceTime: 20ms }
+clients: { users: { calls: api, rate: 40/s, policy: { timeout: 500ms } } }
+run: { until: 10s }`,
+    );
+    expectToContain(text, /saturates .*?at (\S+) to (\S+) req\/s/, 50);
+  });
+
   it("grows closed-loop clients in number", async () => {
     // Each client holds a slot for 200 ms of every 2 s, so 20 clients fill 2 slots.
     const text = await textOf("capacity", small(API, "users: { calls: api, count: 5, thinkTime: 1800ms }"));

@@ -6,6 +6,7 @@ import { formatDuration, ok, pow, sum } from "../../base/index.ts";
 import {
   clientGroupsOf,
   createRun,
+  drainingBurst,
   estimateCapacity,
   formatPath,
   growingBacklog,
@@ -343,7 +344,8 @@ interface Probe {
   readonly result: RunResult;
   readonly slos: readonly GroupSlo[];
   readonly operations: ReadonlyMap<string, OperationOutcomes>;
-  readonly isBacklogGrowing: boolean;
+  /** Whether a backlog keeps growing, or the load uses up the burst allowance of a rate limit. */
+  readonly isFallingBehind: boolean;
   readonly hasLargeBacklog: boolean;
   readonly unsteady: string | undefined;
 }
@@ -501,7 +503,9 @@ class LoadSearch {
           ] as const;
         }),
       ]),
-      isBacklogGrowing: (growingBacklog(run.cluster) ?? growingInFlight(run.cluster)) !== undefined,
+      isFallingBehind:
+        (growingBacklog(run.cluster) ?? growingInFlight(run.cluster) ?? drainingBurst(run.cluster)) !==
+        undefined,
       hasLargeBacklog: largeBacklog(run.cluster) !== undefined,
       unsteady: factor === 1 ? whyUnsteady(scenario!, run) : undefined,
       slos: measureSlos(run.cluster, [atUs / 2, atUs]),
@@ -536,10 +540,9 @@ class LoadSearch {
   }
 
   #isSaturated(probe: Probe, light: Probe): boolean {
-    const { result, factor, isBacklogGrowing } = probe;
+    const { result, factor, isFallingBehind } = probe;
     if (hasFailingOperation(probe, light, 3)) return true;
-    if (isBacklogGrowing || skippedFraction(result) > skippedFraction(light.result) + MIN_SKIPPED)
-      return true;
+    if (isFallingBehind || skippedFraction(result) > skippedFraction(light.result) + MIN_SKIPPED) return true;
     return this.#groups.some(({ perSecond, count }, index) => {
       const [availability, goodput] = ["availability", "goodput"].map((name) =>
         [result, light.result].map((one) => namesOf(one, name)[index + 1]!),

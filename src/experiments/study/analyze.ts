@@ -210,8 +210,8 @@ const VERDICTS = { met: "valid", missed: "invalid", borderline: "unknown", unkno
 /** Returns the index of the outcome with the best mean, if any mean is known. */
 function bestOf({ isHigherBetter }: Criterion, outcomes: readonly Outcome[]): number | undefined {
   let best: { index: number; score: number } | undefined;
-  for (const [index, { estimate, isLowerBound }] of outcomes.entries()) {
-    if (estimate === undefined || isLowerBound) continue;
+  for (const [index, { estimate, isLowerBound, range }] of outcomes.entries()) {
+    if (estimate === undefined || isLowerBound || range !== undefined) continue;
     const score = isHigherBetter ? estimate.value : -estimate.value;
     if (best === undefined || score > best.score) best = { index, score };
   }

@@ -254,13 +254,17 @@ function measure(
       : parts.map((part, at) => [criterion.parts![at]!, measurementOf(part)] as const);
     const [, uncertain] =
       limits.find(([{ limit }, { bounds }]) => bounds && bounds[0] <= limit! && limit! < bounds[1]) ?? [];
-    const { verdict, evidence } =
-      result.verdict === "valid" && uncertain?.note !== undefined
-        ? {
-            verdict: "unknown" as const,
-            evidence: `it may be worse than measured, because ${uncertain.note}`,
-          }
-        : verdictOf(claim, result, report);
+    const direction = result.verdict === "valid" ? "worse" : "better";
+    const isOpen =
+      uncertain?.note !== undefined &&
+      (result.verdict === "valid" ||
+        (result.verdict === "invalid" && uncertain === measured && uncertain.value !== criterion.limit));
+    const { verdict, evidence } = isOpen
+      ? {
+          verdict: "unknown" as const,
+          evidence: `it may be ${direction} than measured, because ${uncertain.note}`,
+        }
+      : verdictOf(claim, result, report);
     return {
       ...(measured ?? { value: verdict === "unknown" ? null : Number(verdict === "valid") }),
       verdict,

@@ -25,8 +25,8 @@ export interface Outcome {
   readonly estimate?: SampleMean | undefined;
   /** Whether `estimate` is only a lower bound, because some runs ended before they had a value. */
   readonly isLowerBound: boolean;
-  /** The mean of the worst values that the runs allow, if that is finite and clearly worse than `estimate`. */
-  readonly worstCase?: number | undefined;
+  /** The means of the lowest and the highest values that the runs allow, if they are finite and clearly apart. */
+  readonly range?: readonly [low: number, high: number] | undefined;
   /** Set if the runs have too few requests for a percentile, whose estimate is then too low. */
   readonly tooFew?: TooFew | undefined;
   /** The index of the run with the worst result. */
@@ -185,18 +185,21 @@ function measureOutcome(criterion: Criterion, all: Runs, index: number, confiden
   const estimate = values.every((value) => value !== undefined)
     ? meanOf(criterion, values, confidence)
     : undefined;
-  const worstCase = mean(
-    observations.map(({ bounds }, at) => bounds?.[isHigherBetter ? 0 : 1] ?? values[at] ?? 0),
-  );
+  const [low, high] = [0, 1].map((end) =>
+    mean(observations.map(({ bounds }, at) => bounds?.[end] ?? values[at] ?? 0)),
+  ) as [number, number];
+  const isWide =
+    estimate !== undefined &&
+    high < Infinity &&
+    high - low >
+      Math.max(
+        EQUIVALENCE_MARGIN * magnitudeOf(criterion, estimate.value),
+        (estimate.high ?? 0) - (estimate.low ?? 0),
+      );
   const measured = {
     observations,
     estimate,
-    worstCase:
-      estimate !== undefined &&
-      Number.isFinite(worstCase) &&
-      isBeyondNoise(worstCase - estimate.value, estimate, magnitudeOf(criterion, estimate.value))
-        ? worstCase
-        : undefined,
+    range: isWide ? ([low, high] as const) : undefined,
     isLowerBound: observations.some((one) => lowValueOf(one) !== Infinity && one.bounds?.[1] === Infinity),
     tooFew:
       metric === undefined || !Number.isFinite(estimate?.value)
@@ -368,8 +371,8 @@ function compareBySeed(
     const { value, low = value, high = value } = difference;
     const magnitude = magnitudeOf(criterion, reference.estimate!.value);
     const isOpen =
-      sides.some(({ worstCase }) => worstCase !== undefined) &&
-      Math.max(low, -high) < MIN_EFFECT * magnitude &&
+      sides.some(({ range }) => range !== undefined) &&
+      Math.max(low, -high) <= MIN_EFFECT * magnitude &&
       Math.abs(value) > EQUIVALENCE_MARGIN * magnitude;
     return isOpen ? { order: "unknown" } : { order: orderOf(difference), difference };
   }

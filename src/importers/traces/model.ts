@@ -23,7 +23,7 @@ import {
   longTimeoutOf,
   policyBoundsOf,
   type PolicyBounds,
-  slowestOf,
+  minTimeoutOf,
   sortedOf,
   unknownPolicyOf,
 } from "./policies.ts";
@@ -681,7 +681,7 @@ class ModelBuilder {
   }
 
   #policyOf(calls: readonly Request[]): Finding | Findings {
-    return inferPolicy(calls, this.#graph.toleranceUs) ?? unknownPolicyOf(slowestOf(calls));
+    return inferPolicy(calls, this.#graph.toleranceUs) ?? unknownPolicyOf(minTimeoutOf(calls));
   }
 
   /** Returns the pool from which a call takes a connection of its own. */
@@ -756,10 +756,7 @@ class ModelBuilder {
         "policy",
         isTraced
           ? this.#policyOf(requests)
-          : unknownPolicyOf(
-              slowestOf(requests.filter(({ outage }) => outage === undefined)),
-              "the clients record no spans",
-            ),
+          : unknownPolicyOf(minTimeoutOf(requests.filter(({ outage }) => outage === undefined)), false),
       );
       this.#callers.get(target)!.set(name, policyBoundsOf(requests, this.#graph.toleranceUs));
     }

@@ -193,14 +193,21 @@ export function longTimeoutOf(slowestUs: number): string {
 const tightTimeoutOf = (slowestUs: number): string =>
   formatMeasured(Number(Math.max(10_000, 1.5 * slowestUs).toPrecision(2)));
 
-/** The policy of calls of which none has failed. Such calls say nothing about retries. */
-export function unknownPolicyOf(slowestUs: number, detail = "no call failed"): Finding {
-  const timeout = unknownTimeoutOf(slowestUs);
+/**
+ * The policy of calls of which none has failed. Such calls say nothing about retries.
+ *
+ * @param isTraced - Whether the caller records spans. A server's span can outlast the timeout, so it gives no bound.
+ */
+export function unknownPolicyOf(slowestUs: number, isTraced = true): Finding {
+  const detail = isTraced ? "no call failed" : "the clients record no spans";
+  const timeout = { ...unknownTimeoutOf(slowestUs), ...(!isTraced && { detail }) };
   const maxAttempts: Finding = { value: 1, basis: "lower bound", detail, alternative: 3 };
   return {
     value: { timeout: timeout.value },
     basis: "assumed",
-    detail: `lower bounds are a timeout of ${formatMeasured(slowestUs)} and 1 attempt`,
+    detail: isTraced
+      ? `lower bounds are a timeout of ${formatMeasured(slowestUs)} and 1 attempt`
+      : `${detail}; the slowest request took ${formatMeasured(slowestUs)}`,
     alternative: { timeout: timeout.alternative, retry: { maxAttempts: maxAttempts.alternative } },
     parts: new Map<string, Finding | Findings>([
       ["timeout", timeout],
@@ -218,8 +225,25 @@ function unknownTimeoutOf(slowestUs: number): Finding {
   };
 }
 
-export const slowestOf = (attempts: readonly Request[]): number =>
+const slowestOf = (attempts: readonly Request[]): number =>
   attempts.reduce((slowest, one) => Math.max(slowest, callTimeOf(one)), 0);
+
+/** A clock that is set forward by less than this hardly changes a bound. */
+const MIN_STEP_US = 50_000;
+
+/**
+ * Returns the answered attempts whose duration shows that any timeout is longer. An attempt that spans a pause or a step
+ * of the caller's clock does not, because its timer did not run for that long.
+ */
+function reliablyTimed(attempts: readonly Request[]): Request[] {
+  const gapOf = (one: Request): number => callTimeOf(one) - (one.endUs - one.startUs);
+  const gaps = sortedOf(attempts.map(gapOf));
+  const maxGapUs = gaps.length === 0 ? 0 : 3 * Math.max(0, percentile(gaps, 0.9)) + MIN_STEP_US;
+  return attempts.filter((one) => (one.outage ?? one.caller?.outage) !== "timeout" && gapOf(one) <= maxGapUs);
+}
+
+/** Returns the longest time for which some attempts certainly waited without a timeout. */
+export const minTimeoutOf = (attempts: readonly Request[]): number => slowestOf(reliablyTimed(attempts));
 
 /** Returns the policy of the calls from one service to another, or undefined if no attempt has failed. */
 export function inferPolicy(calls: readonly Request[], toleranceUs: number): Findings | undefined {
@@ -247,10 +271,12 @@ export interface PolicyBounds {
 
 export function policyBoundsOf(calls: readonly Request[], toleranceUs: number): PolicyBounds {
   let [attemptUs, callUs] = [0, 0];
+  const timed = new Set(reliablyTimed(calls.map(lastAttemptOf)));
   for (const call of calls) {
     const last = lastAttemptOf(call);
     // During an outage, a server span can succeed after its untraced caller has hung up.
-    if (last.outcome !== "ok" || (!last.hasClientSpan && last.outage !== undefined)) continue;
+    if (last.outcome !== "ok" || !timed.has(last) || (!last.hasClientSpan && last.outage !== undefined))
+      continue;
     attemptUs = Math.max(attemptUs, callTimeOf(last));
     callUs = Math.max(callUs, last.receivedUs - call.sentUs);
   }
@@ -391,7 +417,7 @@ function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
       alternative: isSharp ? formatMeasured(timeoutUs) : tightTimeoutOf(slowestOf(attempts)),
     };
   }
-  return unknownTimeoutOf(slowestOf(attempts));
+  return unknownTimeoutOf(minTimeoutOf(attempts));
 }
 
 /** The failures of the scenario format that each outcome stands for. */
@@ -413,6 +439,11 @@ function retryOf(
   const full = exhausted.filter((chain) => chain.length === most && !cut.has(chain.at(-1)!)).length;
   // Calls that end after fewer attempts point to a deadline or a retry budget, which hides the limit.
   const isExact = full > 0 && 2 * full >= exhausted.length;
+  // Many callers retry timeouts, but not errors.
+  const isUntested = most === 1 && failed.every(([first]) => first!.outcome === "error");
+  const detail = `${pluralize(failed.length, "error")} not retried, but no call timed out`;
+  if (isUntested)
+    return new Map([["maxAttempts", { value: 1, basis: "lower bound", detail, alternative: 3 }]]);
   const maxAttempts =
     findLoweredAttempts(
       chains,

@@ -256,7 +256,7 @@ function compareWithEstimate(
   const estimate = `${escape(nameOf(first))} at ${doc.link(formatLoad(from, to, plan), today)}`;
   if (from > TOLERANCE * high)
     return [
-      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries and uneven load"}${plan.coldCaches.length === 0 ? ", so the table is too optimistic" : ", and the filling of caches"}.`,
+      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load and the limits in call policies"}${plan.coldCaches.length === 0 ? ", so the table is too optimistic" : ", as well as the filling of caches"}.`,
     ];
   if (TOLERANCE * to < low)
     return [`The simulation sustains more than the first estimated limit, ${estimate}.`];
@@ -333,7 +333,7 @@ function assumptions({ plan, growth }: Projection): string[] {
     "There are no faults, including load spikes under `faults`. A system can fail to recover from a fault well below these limits; `lightcone threshold` finds that load.",
     plan.hasVaryingLoad &&
       "The scenario's load varies. Today's load is the peak of every client group, sustained and at the same time.",
-    `Simulated limits are ranges over ${SEEDS} seeds. The system is saturated if a backlog keeps growing, if 5% more of the requests for one operation fail or are degraded, or if 2% of all work is skipped.`,
+    `Simulated limits are ranges over ${SEEDS} seeds. The system is saturated if a backlog keeps growing, if a quota is running out, if 5% more of the requests for one operation fail or are degraded, or if 2% of all work is skipped.`,
     plan.hasClosedLoop &&
       "Closed-loop clients grow in number and slow down instead of overloading the system. They count as saturated once each has lost 10% of its throughput.",
     "Each estimated limit follows from the operational laws, and assumes that the earlier limits have been removed. The estimates omit the limits in call policies, such as bulkheads, but the runs include them.",

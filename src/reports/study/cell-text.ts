@@ -23,7 +23,7 @@ export function runOf({ plan }: StudyResult, candidate: number, scenario: number
 
 /** Returns the mean of a criterion and its confidence interval, such as `25.1 ms` and `24.2 to 26.0`. Either can be missing. */
 export function formatOutcome(column: StudyColumn, outcome: Outcome): [value: string, interval: string] {
-  const { observations, estimate, isLowerBound, worstCase, tooFew, long } = outcome;
+  const { observations, estimate, isLowerBound, range, tooFew, long } = outcome;
   const count = (value: number | null): number => observations.filter((one) => one.value === value).length;
   const ofRuns = (part: number): string => `${part} of ${pluralize(observations.length, "run")}`;
   if (isBinary(column)) return [ofRuns(count(1)), count(null) === 0 ? "" : `${count(null)} unknown`];
@@ -32,11 +32,8 @@ export function formatOutcome(column: StudyColumn, outcome: Outcome): [value: st
   if (estimate.value === Infinity)
     return ["unbounded", count(Infinity) < observations.length ? `in ${ofRuns(count(Infinity))}` : ""];
   if (isLowerBound) return [`at least ${formatMetric(column.metric!, estimate.value)}`, ""];
-  if (worstCase !== undefined)
-    return [
-      formatMetric(column.metric!, estimate.value),
-      `or as bad as ${formatMetric(column.metric!, worstCase)}`,
-    ];
+  if (range !== undefined)
+    return [range.map((end) => formatMetric(column.metric!, end)).join(" to "), "bounds"];
   if (tooFew !== undefined)
     return [`about ${formatMetric(column.metric!, estimate.value)}`, "few requests per run"];
   const [value, interval] = formatMean(column.metric!, estimate);

@@ -343,7 +343,7 @@ function notesOf(result: StudyResult): string[] {
             candidates.length === 1
               ? ""
               : ` in ${listOf(points.map(({ candidate }) => candidates[candidate]!))}`;
-          return `A small change of ${setting} has no effect beyond the noise${where}.`;
+          return `A small change of ${setting} has no effect that exceeds both the noise and 1%${where}.`;
         })),
     ...Array.from(signatures.values()).flatMap((same) =>
       same.length < 2

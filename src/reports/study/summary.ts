@@ -40,10 +40,7 @@ interface CellSummary extends CellChecks {
 }
 
 /** Values are in the metric's unit. A criterion without a metric has the value 1 in a run that meets it, and else 0. */
-interface CriterionSummary extends Pick<
-  Outcome,
-  "status" | "isLowerBound" | "worstCase" | "reason" | "long"
-> {
+interface CriterionSummary extends Pick<Outcome, "status" | "isLowerBound" | "range" | "reason" | "long"> {
   readonly label: string;
   readonly metric?: string | undefined;
   /** The mean and its confidence interval. Undefined if it is unknown or unbounded. */
@@ -82,7 +79,7 @@ export function summarizeStudy(result: StudyResult, findings: StudyFindings): St
         ...checksOf(runs[index]!),
         criteria: columns.flatMap(({ label, metric, scenario: own }, at): CriterionSummary[] => {
           if (own !== index) return [];
-          const { status, estimate, isLowerBound, worstCase, reason, observations, versusBest, long } =
+          const { status, estimate, isLowerBound, range, reason, observations, versusBest, long } =
             outcomes[at]!;
           const isUnbounded = estimate?.value === Infinity;
           const values = observations.map(({ value }) => (Number.isFinite(value) ? value : null));
@@ -94,7 +91,7 @@ export function summarizeStudy(result: StudyResult, findings: StudyFindings): St
               estimate: isUnbounded ? undefined : estimate,
               isUnbounded,
               isLowerBound,
-              worstCase,
+              range,
               reason,
               values,
               versusBest,

@@ -444,6 +444,8 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
         ? findUncountedCalls({ request, bounded }, requests ?? 0, run)
         : findOmission({ request, bounded }, value, coverage, run);
   if (omission !== undefined) ends.push(omission.worst);
+  if (value !== null && coverage !== undefined)
+    ends.push(withoutUnsent(request, bestCase ?? value, coverage, run));
   const note =
     text ?? objective.note ?? omission?.note ?? (value === null ? whyMissing(request, run) : undefined);
   return {
@@ -453,6 +455,18 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
     ...(transient !== undefined && { transient }),
     ...(requests !== undefined && { requests }),
   };
+}
+
+/** Returns an availability or an error rate without the penalty for the requests that blocked clients did not send. */
+function withoutUnsent(request: MetricRequest, value: number, { requests }: Coverage, run: RunView): number {
+  if (request.name !== AVAILABILITY && request.name !== ERROR_RATE) return value;
+  const unsent = countUnsent(request, false, run);
+  if (unsent === 0 || requests === 0) return value;
+  const available = Math.min(
+    1,
+    ((request.name === AVAILABILITY ? value : 1 - value) * (requests + unsent)) / requests,
+  );
+  return request.name === AVAILABILITY ? available : 1 - available;
 }
 
 /** Describes why a total can grow after the end of a run, if it can. */

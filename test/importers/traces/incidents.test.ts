@@ -197,6 +197,35 @@ it.each<[string, (index: number) => boolean, boolean]>([
   expect(/home:.* # assumed: .*the calls that it makes change/.test(text)).toBe(isMarked);
 });
 
+it.each([
+  ["Internal Server Error", "lower bound"],
+  ["timeout", "measured"],
+])("marks one attempt after %s as %s", async (error, basis) => {
+  const refused = (t: number): Span =>
+    call("web", { service: "db", name: "get", from: t + 1, to: t + 9, error }, { error });
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) =>
+      index % 40 > 0
+        ? served(t)
+        : error === "timeout"
+          ? failed(t, 1)
+          : request(t, t + 12, [refused(t)], "failed"),
+    ),
+  );
+  expect(text).toMatch(new RegExp(`maxAttempts: 1.* # ${basis}`));
+});
+
+it("does not bound a timeout by a call during which the caller's clock is set forward", async () => {
+  const stepped = (t: number): Span =>
+    request(t, t + 823, [
+      call("web", { service: "db", name: "get", from: t + 1, to: t + 21 }, { to: t + 822 }),
+    ]);
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) => (index === 600 ? stepped(t) : served(t))),
+  );
+  expect(text).toMatch(/db: { timeout: 30s } # assumed: lower bounds are a timeout of 22ms/);
+});
+
 /** Of 3,200 requests, 800 buy, and 80 of those fail in the database. The sample has all failures and 1 in 8 others. */
 const tailSampled = (failureState: string): Span[] =>
   traces(3_200, 20, (t, index) => {
