@@ -140,12 +140,22 @@ describe("requirements", () => {
     [
       "an outage still uses the error budget at the end",
       "with: { clients.users.policy.timeout: 1s, clients.users.slo: 99% }, faults: [{ at: 4s, crash: s1 }], require: metric(error-budget) < 1%",
-      /still missed at the end/,
+      /still bad or unanswered at the end/,
     ],
     [
       "the clients are paused during an outage",
       "faults: [{ at: 4s, crash: s1, for: 3s }, { at: 4s, pause: users, for: 3s }], require: metric(availability to 9s) > 60%",
       /stops or slows the client "users"/,
+    ],
+    [
+      "a percentile in arithmetic has too few requests",
+      "with: { clients.users.rate: 2/s }, require: metric(latency p99 to 5s) - 1s < 0ms",
+      /needs 299/,
+    ],
+    [
+      "closed-loop clients hide a stall from a relative limit",
+      "with: { clients.users: { calls: s, thinkTime: 20ms, policy: {} } }, faults: [{ at: 4s, pause: s1, for: 3s }], require: metric(latency p95 to 9s) < 2 * metric(latency p95 to 4s)",
+      /closed-loop clients did not send/,
     ],
     ["a negated limit has too few requests", "require: not (metric(error-rate) > 0.01%)", /needs 29956/],
     [
@@ -349,7 +359,27 @@ it("warns if a candidate drops the settings of a system by replacing it", async 
   ]);
 });
 
+it("says that a ratio of counts is not tested for its sample size", async () => {
+  const { notes } = await run(
+    "\n  seeds: 3\n  require: metric(operations-fail) / metric(operations-ok) < 0.00001",
+  );
+  expect(notes.join()).toContain("not tested whether they have enough requests");
+});
+
 describe("comparisons", () => {
+  it("do not call a design cheaper because it defers its work beyond the long runs", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  candidates: { now: {}, later: { services.q.deliveryDelay: 10min } }\n  minimize: cost",
+      `
+prices: { millionRequests: { w: 1 } }
+services: { q: { program: queue, consumer: w }, w: { serviceTime: 5ms } }
+clients: { users: { calls: q, rate: 40/s, mix: { write: 1 }, policy: { timeout: 1s } } }
+run: { until: 5s }`,
+    );
+    expect(column(result)[0]!.versusBest).toMatchObject({ name: "later", order: "unknown" });
+    expect(result.sensitivityPoints).toEqual([]);
+  });
+
   it("do not call a gap noise if requests that are still queued leave it open", async () => {
     const result = await run(
       "\n  seeds: 3\n  candidates: { fifo: {}, lifo: { services.s.queueDiscipline: lifo } }\n  maximize: availability to 3s",

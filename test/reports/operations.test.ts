@@ -159,6 +159,17 @@ run: { until: 10s }`,
     expectToContain(text, /saturates .*?at (\S+) to (\S+) req\/s/, 50);
   });
 
+  it("names a network link that saturates before its service", async () => {
+    const text = await textOf(
+      "capacity",
+      `services: { s: { concurrency: 4, serviceTime: 10ms, responseSize: 100kB } }
+clients: { users: { calls: s, rate: 20/s, policy: { timeout: 1s } } }
+network: { bandwidth: 5MB/s }
+run: { until: 5s }`,
+    );
+    expectToContain(text, /the network link of s saturates .*?at (\S+) to (\S+) req\/s/, 49.9);
+  });
+
   it("grows closed-loop clients in number", async () => {
     // Each client holds a slot for 200 ms of every 2 s, so 20 clients fill 2 slots.
     const text = await textOf("capacity", small(API, "users: { calls: api, count: 5, thinkTime: 1800ms }"));

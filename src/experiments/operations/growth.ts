@@ -431,12 +431,14 @@ class LoadSearch {
       (probe) => probe.factor <= slo.low && missedSlos(probe, "low").length === 0,
     );
     const beyond = saturation.high === Infinity ? undefined : this.#run(this.#snap(1.1 * saturation.high));
+    const { bottleneck } = beyond?.run.result({ diagnoses: true, acceptsOutage: true }).diagnosis ?? {};
     return ok({
       saturation: {
         ...saturation,
         low: saturation.high === Infinity ? saturation.low : Math.max(0, ...served),
       },
-      bottleneck: beyond?.run.result({ diagnoses: true, acceptsOutage: true }).diagnosis?.bottleneck?.system,
+      bottleneck:
+        bottleneck?.kind === "network" ? `the network link of ${bottleneck.system}` : bottleneck?.system,
       slo: { ...slo, low: Math.max(0, ...confirmed.map(({ factor }) => factor)) },
       isSloAlwaysMissed: met.length === 0 && slo.high <= IDLE_SHARE * saturation.low,
       groups: (missed === undefined ? light.slos : missedSlos(missed)).map(

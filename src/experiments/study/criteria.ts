@@ -30,7 +30,7 @@ export interface Criterion {
   readonly limit?: number;
   /** Set if it is about the long term, so that long runs must confirm it. */
   readonly isLongTerm?: true;
-  /** The comparisons of a metric with a limit in a compound requirement, such as `a or b`. */
+  /** The comparisons of a metric with a limit in a compound requirement, such as `a or b`, or the metrics in its arithmetic. */
   readonly parts?: readonly Criterion[];
 }
 
@@ -112,6 +112,16 @@ function parseRequirement(claim: Claim, bounded: Objective["bounded"]): ParsedCr
         ? nested.map((one, at) => [criterion.parts![at]!, one] as const)
         : [[criterion, objective] as const],
     );
+  // In an arithmetic comparison, no metric has a limit of its own.
+  if (operandsOf(expression).length === 0)
+    for (const { metric: request, text } of referencesIn(expression)) {
+      if (request === undefined) continue;
+      const metric = metricOfCall(text);
+      parts.push([
+        { label: metric, isRequired: true, metric, isHigherBetter: false },
+        { request, bounded },
+      ]);
+    }
   const passOrFail = {
     criterion: {
       label,
@@ -122,13 +132,13 @@ function parseRequirement(claim: Claim, bounded: Objective["bounded"]): ParsedCr
     claim,
     parts: parts.map(([, objective]) => objective),
   };
-  if (expression.kind !== "binary" || parts.length > 0) return passOrFail;
+  if (expression.kind !== "binary" || operandsOf(expression).length > 0) return passOrFail;
   const { operator, left, right } = expression;
   const [side, bound] =
     left.kind === "reference" ? [left, literalNumber(right)] : [right, literalNumber(left)];
   const call = side.kind === "reference" ? side.target : undefined;
   if (call?.metric === undefined || bound === undefined) return passOrFail;
-  const metric = metricText(call.text.slice(call.text.indexOf("(") + 1, -1));
+  const metric = metricOfCall(call.text);
   const limit = bound / toClaimUnits(call.metric, 1);
   const isOrdered = /[<>]/.test(operator);
   if (!isOrdered && !(operator === "==" && (limit === 0 || limit === maxOfMetric(metric)))) return passOrFail;
@@ -146,6 +156,8 @@ function operandsOf(expression: Claim["expression"]): Claim["expression"][] {
   const isLogical = expression.kind === "binary" && ["and", "or"].includes(expression.operator);
   return isLogical ? [expression.left, expression.right] : [];
 }
+
+const metricOfCall = (text: string): string => metricText(text.slice(text.indexOf("(") + 1, -1));
 
 /** Converts the arguments of `metric(…)` to an entry of `metrics`. */
 function metricText(argumentText: string): string {

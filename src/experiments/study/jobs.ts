@@ -253,7 +253,10 @@ function measure(
       ? [[criterion, measured!] as const]
       : parts.map((part, at) => [criterion.parts![at]!, measurementOf(part)] as const);
     const [, uncertain] =
-      limits.find(([{ limit }, { bounds }]) => bounds && bounds[0] <= limit! && limit! < bounds[1]) ?? [];
+      limits.find(
+        ([{ limit }, { bounds, note }]) =>
+          bounds && note !== undefined && (limit === undefined || (bounds[0] <= limit && limit < bounds[1])),
+      ) ?? [];
     const direction = result.verdict === "valid" ? "worse" : "better";
     const isOpen =
       uncertain?.note !== undefined &&

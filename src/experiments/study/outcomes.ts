@@ -316,6 +316,10 @@ export function compareOutcomes(
 ): Comparison {
   const comparison = compareBySeed(criterion, reference, other, confidence);
   const { order, difference } = comparison;
+  // A design that looks better can lose its lead after even the long runs.
+  const [leader, follower] = order === "better" ? [other, reference] : [reference, other];
+  if ((order === "better" || order === "worse") && leader.long && leader.transient && !follower.transient)
+    return { order: "unknown" };
   const [before, after] = [reference.long?.value, other.long?.value];
   if (before === undefined || after === undefined || before === after || order === "unknown")
     return comparison;

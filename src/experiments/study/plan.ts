@@ -312,8 +312,9 @@ class Planner {
       const [before, after] = [this.#base, scenario].map(({ written }) =>
         asRecord(valueAtPath(written, path)),
       );
-      // The keys of `services` or `clients` are names, and another `program` has other options.
-      if (path.length !== 2 || after === undefined || before?.["program"] !== after["program"]) continue;
+      const isSystem = path.length === 2 && (path[0] === "services" || path[0] === "clients");
+      // Another `program` has other options.
+      if (!isSystem || after === undefined || before?.["program"] !== after["program"]) continue;
       const dropped = Object.keys(before ?? {}).filter((key) => !Object.hasOwn(after, key));
       const text = `${setting[0]} is replaced as a whole, so it loses its ${formatList(dropped)}. To keep them, set paths such as ${setting[0]}.${Object.keys(after)[0] ?? "KEY"}.`;
       if (dropped.length > 0) this.#warnings.push({ text, cell: where });

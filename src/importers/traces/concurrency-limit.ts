@@ -449,7 +449,7 @@ export function hasLock(replicas: readonly Visits[], toleranceUs: number): boole
 }
 
 /** The number of periods in which a limit is tested separately. */
-const PERIODS = 4;
+const [PERIODS, SHORT_PERIODS] = [4, 8];
 
 /**
  * Returns the limit of a FIFO queue, unless a period contradicts it. A pause makes too low a limit fit best, because
@@ -464,7 +464,18 @@ function fitSteadyLimit(replicas: readonly Visits[], peak: number, toleranceUs: 
   });
   const least = Math.max(0, ...periods.map(({ atLeast, isExact }) => (isExact ? atLeast : 0)));
   const isLowered = periods.at(-1)!.isExact && periods.at(-1)!.atLeast < whole.atLeast;
-  if (least <= whole.atLeast) return isLowered ? { ...whole, isExact: false, hasContention: true } : whole;
+  // A limit that was raised for a short time has too few waits to be fitted, but visits end before their predicted start.
+  const isExceeded = Array.from({ length: SHORT_PERIODS }).some((_, period) => {
+    const parts = replicas.map((visits) =>
+      partOf(visits, period / SHORT_PERIODS, (period + 1) / SHORT_PERIODS),
+    );
+    const { violations, waited } = fitOf(parts, (visits) => fifoWaitsOf(whole.atLeast, visits), toleranceUs);
+    return violations >= MIN_WAITED / 2 && violations > 2 * MAX_VIOLATIONS * waited;
+  });
+  if (least <= whole.atLeast)
+    return isLowered || (isExceeded && whole.isExact)
+      ? { ...whole, isExact: false, hasContention: true }
+      : whole;
   const raised = fitLimit(replicas, peak, false, toleranceUs, least);
   return { ...raised, isExact: false, hasContention: true };
 }

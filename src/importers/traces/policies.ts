@@ -444,18 +444,16 @@ function retryOf(
   const detail = `${pluralize(failed.length, "error")} not retried, but no call timed out`;
   if (isUntested)
     return new Map([["maxAttempts", { value: 1, basis: "lower bound", detail, alternative: 3 }]]);
+  const ended = exhausted.filter((chain) => !cut.has(chain.at(-1)!));
   const maxAttempts =
-    findLoweredAttempts(
-      chains,
-      exhausted.filter((chain) => !cut.has(chain.at(-1)!)),
-      most,
-    ) ??
+    findLoweredAttempts(chains, ended, most) ??
+    findUnevenAttempts(chains, ended) ??
     (isExact
       ? measured(
           most,
           `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}`,
         )
-      : unknownAttemptsOf(calls, chains.length / calls, most, full === 0 && cut.size === 0));
+      : unknownAttemptsOf(calls, chains.length / calls, most, ended.length + cut.size === 0));
   const retry: Findings = new Map([["maxAttempts", maxAttempts]]);
   if (most === 1) return retry;
   for (const [key, finding] of backoffOf(chains)) retry.set(key, finding);
@@ -495,6 +493,27 @@ function findLoweredAttempts(
   if (surprise < MIN_SURPRISE) return undefined;
   const detail = `that of the last ${pluralize(later, "failed call")}; earlier calls made up to ${most}`;
   return { value, basis: "assumed", detail, alternative: most };
+}
+
+/** Returns the attempts of one of the caller's endpoints, if another makes more to the same callee. */
+function findUnevenAttempts(
+  chains: readonly (readonly Request[])[],
+  exhausted: readonly (readonly Request[])[],
+): Finding | undefined {
+  const mostOf = (some: typeof chains): number =>
+    some.reduce((most, { length }) => Math.max(most, length), 0);
+  const isExhausted = new Set(exhausted);
+  for (const same of Map.groupBy(chains, ([first]) => first!.endpoint).values()) {
+    const most = mostOf(same);
+    for (const own of Map.groupBy(same, ([first]) => first!.caller?.endpoint).values()) {
+      const value = mostOf(own);
+      const full = own.filter((chain) => chain.length === value && isExhausted.has(chain)).length;
+      if (value === most || full < MIN_OWN_FAILURES) continue;
+      const detail = `${pluralize(full, "call")} of one endpoint failed after all of them, but another made up to ${most}`;
+      return { value, basis: "assumed", detail, alternative: most };
+    }
+  }
+  return undefined;
 }
 
 function unknownAttemptsOf(calls: number, failureRate: number, most: number, isUnused: boolean): Finding {

@@ -256,7 +256,7 @@ function compareWithEstimate(
   const estimate = `${escape(nameOf(first))} at ${doc.link(formatLoad(from, to, plan), today)}`;
   if (from > TOLERANCE * high)
     return [
-      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load and the limits in call policies"}${plan.coldCaches.length === 0 ? ", so the table is too optimistic" : ", as well as the filling of caches"}.`,
+      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load, bandwidth and the limits in call policies"}${plan.coldCaches.length === 0 ? ", so the table is too optimistic" : ", as well as the filling of caches"}.`,
     ];
   if (TOLERANCE * to < low)
     return [`The simulation sustains more than the first estimated limit, ${estimate}.`];

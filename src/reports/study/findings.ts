@@ -10,7 +10,7 @@ import {
   type SensitivityPoint,
   type StudyResult,
 } from "../../experiments/index.ts";
-import { worstVerdict, type Verdict } from "../../scenario/index.ts";
+import { isFractionMetric, worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { RunRef } from "../document.ts";
 import {
   columnLabel,
@@ -318,6 +318,15 @@ function notesOf(result: StudyResult): string[] {
         ...one.outcomes.flatMap(({ reason, status, tooFew }, at) => {
           const { scenario: own, metric } = columns[at]!;
           if (own !== index) return [];
+          const { parts = [], limit } = columns[at]!;
+          const isUntested =
+            parts.some((part) => part.limit === undefined) ||
+            (metric !== undefined && isFractionMetric(metric) && (limit === 0 || limit === 1));
+          if (status === "met" && isUntested)
+            return {
+              cell,
+              text: `${columns[at]!.label} held in these runs, but it is not tested whether they have enough requests to show rare failures. A direct limit below 100%, as in metric(availability) > 99.9%, has that test.`,
+            };
           if (tooFew !== undefined)
             return {
               cell,

@@ -480,7 +480,7 @@ function findUnfinishedTotal(request: MetricRequest, value: number | null, run: 
     },
   );
   return isBurning
-    ? "the SLO is still missed at the end of the run, so more of the budget will be used"
+    ? "requests are still bad or unanswered at the end of the run, so more of the budget can be used"
     : undefined;
 }
 

@@ -127,6 +127,27 @@ it("does not measure a limit that is lowered late in the recording", async () =>
   expect(text).toMatch(/concurrency: \d+ # assumed/);
 });
 
+it("does not measure a limit that is raised late in the recording", async () => {
+  const limited = slots(4);
+  const { text } = await importedSpans(
+    traces(7_000, 58, (t, _, random) => {
+      const work = -50 * Math.log(random());
+      return request(t, (t < 98_000 ? limited(t, work) : t) + work, []);
+    }),
+  );
+  expect(text).toMatch(/concurrency: \d+ # assumed/);
+});
+
+it("assumes the attempts if two endpoints of a caller make different numbers", async () => {
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) => ({
+      ...(index % 39 === 0 ? failed(t, index % 2 === 0 ? 2 : 3) : served(t)),
+      name: index % 2 === 0 ? "home" : "cart",
+    })),
+  );
+  expect(text).toMatch(/maxAttempts: 2 # assumed: .*another made up to 3/);
+});
+
 it("finds no contention among simultaneous calls that a file lists in the order of their ends", async () => {
   const { notes } = await importedSpans(
     traces(400, 2, (t, _, random) => {
