@@ -322,6 +322,16 @@ checks: []`;
     expect(await statusOf("{ at: 4s, crash: db2 }", "discarded-writes to 5s")).toBe("met");
   });
 
+  it("does not look more consistent because its failover comes after the run", async () => {
+    const result = await run(
+      "\n  seeds: 5\n  candidates: { quick: {}, slow: { services.db.options.failoverTimeout: 8s } }\n  minimize: stale-reads",
+      `${system.replace("{ write: 1 }, keys: 100", "{ read: 1, write: 1 }, keys: 5")}\nfaults: [${crash("0.5s", "1s")}]`,
+    );
+    const [quick, slow] = column(result);
+    expect([slow!.estimate!.value, slow!.long!.differs]).toEqual([0, true]);
+    expect(quick!.versusBest).toMatchObject({ order: "unknown", isContradicted: true });
+  });
+
   it("is not shown to return fresh data if nothing is read", async () => {
     expect(await statusOf("", "stale-reads to 5s")).toBe("unknown");
   });
@@ -367,6 +377,17 @@ it("says that a ratio of counts is not tested for its sample size", async () => 
 });
 
 describe("comparisons", () => {
+  it.each(["minimize: cost", "require: metric(cost) < 9999"])(
+    "do not rank a cost that depends on a rare periodic call (%s)",
+    async (criterion) => {
+      const result = await run(
+        `\n  seeds: 3\n  candidates: { often: {}, rare: { services.s.periodic.sync.interval: 10min } }\n  ${criterion}`,
+        `\nprices: { millionRequests: 1 }${QUEUE.replace("5ms) }", "5ms), policy: {}, periodic: { sync: { call: t, interval: 100ms } } }\n  t: { serviceTime: 1ms }")}`,
+      );
+      expect(column(result)[0]!.versusBest).toMatchObject({ name: "rare", order: "unknown" });
+    },
+  );
+
   it("do not call a design cheaper because it defers its work beyond the long runs", async () => {
     const result = await run(
       "\n  seeds: 3\n  candidates: { now: {}, later: { services.q.deliveryDelay: 10min } }\n  minimize: cost",

@@ -5,6 +5,7 @@ import {
   checksReferencedBy,
   createRun,
   delayClaim,
+  describeShortRun,
   evaluateRun,
   findMetric,
   findSkippedFaults,
@@ -36,6 +37,7 @@ import {
   describeRareDelay,
   describeRareFailures,
   describeStalledClients,
+  isBilledByUse,
   repairTimeUs,
   whyShortForCost,
   whyShortForRequests,
@@ -193,8 +195,9 @@ function measure(
   const measurementOf = (objective: Objective): Measurement =>
     report.measurements![objectives.indexOf(objective)]!;
   const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
+  const cycle = isLong ? describeShortRun(scenario, untilUs) : undefined;
   const ofRequests = isLong
-    ? (whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, seed))
+    ? (cycle ?? whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, seed))
     : undefined;
   const { invoke, inFlight } = report.operations;
   const whyShort = (request: Objective["request"]): string | undefined => {
@@ -207,7 +210,8 @@ function measure(
       );
     return FIXED_COSTS.includes(request.name)
       ? undefined
-      : whyShortForCost(scenario, run, inFlight / invoke, request.fromUs);
+      : (whyShortForCost(scenario, run, inFlight / invoke, request.fromUs) ??
+          (isBilledByUse(scenario) ? cycle : undefined));
   };
   const observations = criteria.map(({ criterion, claim, objective, parts = [] }): Observation => {
     const measured = objective && measurementOf(objective);
@@ -221,7 +225,7 @@ function measure(
     if (stalled !== undefined && result?.verdict === "valid")
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };
     const short = requests.map(whyShort).find(Boolean);
-    if (short !== undefined && (result?.verdict ?? "valid") === "valid")
+    if (short !== undefined && (result?.isUnconfirmed === true || (result?.verdict ?? "valid") === "valid"))
       return {
         transient: short,
         value: null,

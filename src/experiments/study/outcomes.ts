@@ -49,7 +49,9 @@ export interface LongOutcome {
   readonly set: SweepSet;
   /** The mean over the long runs, or of its lower bounds. Undefined if a run has no value. */
   readonly value: number | undefined;
-  /** Whether an average differs from the estimate by more than the noise, and not only because an incident is diluted. */
+  /** The mean over the normal runs with the same seeds. */
+  readonly early: number;
+  /** Whether a count of 0 does not stay so, or an average changes beyond the noise and the dilution of an incident. */
   readonly differs: boolean;
   /** The index of the long run that leaves the status unknown, if one does. */
   readonly contradicting?: number | undefined;
@@ -69,6 +71,9 @@ export const MIN_COMPARED_SEEDS = 3;
 const MIN_AVERAGED = 100;
 /** A difference within the noise counts as none only if it is less than this fraction of the value. */
 const EQUIVALENCE_MARGIN = 0.05;
+
+/** A lead in a count is temporary if a long run keeps less than this fraction of it. */
+const MIN_KEPT_LEAD = 0.75;
 
 /** A smaller relative change is not reported as an effect, even if it is significant. */
 export const MIN_EFFECT = 0.01;
@@ -95,14 +100,15 @@ function withLongRuns(
   const value = values.every((one) => one !== undefined) ? mean(values) : undefined;
   const change = value === undefined || estimate === undefined ? 0 : value - estimate.value;
   const isBetter = change > 0 === criterion.isHigherBetter;
-  const differs =
-    isAverage(criterion) &&
-    !(isBetter && hasIncident === true) &&
-    isBeyondNoise(change, estimate, magnitudeOf(criterion, estimate?.value ?? 0));
+  const differs = isAverage(criterion)
+    ? !(isBetter && hasIncident === true) &&
+      isBeyondNoise(change, estimate, magnitudeOf(criterion, estimate?.value ?? 0))
+    : estimate?.value === 0 && change > 0;
+  const early = mean(outcome.observations.slice(0, longRuns.length).map((one) => lowValueOf(one) ?? 0));
   const unfinished = longRuns.find(({ isUnfinished }) => isUnfinished)?.observations[index]!.note;
   const transient = unfinished ?? transientOf(observations.map(({ later }) => later!));
   const run = `a run of ${formatTime(untilUs)}`;
-  const long = { untilUs, set, value, differs };
+  const long = { untilUs, set, value, early, differs };
   const extended = {
     ...outcome,
     long,
@@ -115,7 +121,10 @@ function withLongRuns(
     reason,
     long: { ...long, contradicting },
   });
-  const advice = "To test only a part of the run, give the metric a time span with `from` and `to`";
+  const advice =
+    criterion.metric === undefined && criterion.parts === undefined
+      ? "Increase run.until"
+      : "To test only a part of the run, give the metric a time span with `from` and `to`";
   if (unfinished !== undefined)
     return status === "met" ? undecided(`${run} could not confirm it: ${unfinished}. ${advice}`) : extended;
   const later = observations.map((one) => one.later!);
@@ -316,21 +325,26 @@ export function compareOutcomes(
 ): Comparison {
   const comparison = compareBySeed(criterion, reference, other, confidence);
   const { order, difference } = comparison;
-  // A design that looks better can lose its lead after even the long runs.
+  if (order === "unknown") return comparison;
+  const isOrdered = order === "better" || order === "worse";
   const [leader, follower] = order === "better" ? [other, reference] : [reference, other];
-  if ((order === "better" || order === "worse") && leader.long && leader.transient && !follower.transient)
-    return { order: "unknown" };
-  const [before, after] = [reference.long?.value, other.long?.value];
-  if (before === undefined || after === undefined || before === after || order === "unknown")
-    return comparison;
+  // A design that looks better can lose its lead after even the long runs.
+  const isUnsettled = ({ long, transient }: Outcome): boolean =>
+    long !== undefined && (transient ?? long.contradicting) !== undefined;
+  if (isOrdered && isUnsettled(leader) && !isUnsettled(follower)) return { order: "unknown" };
+  const [ahead, behind] = [leader.long, follower.long];
+  if (ahead?.value === undefined || behind?.value === undefined) return comparison;
+  const leadOf = (a: number, b: number): number => (a === b ? 0 : criterion.isHigherBetter ? a - b : b - a);
+  const lead = leadOf(ahead.value, behind.value);
   // A count is scaled to the duration of the normal runs.
   const scale = isAverage(criterion) ? 1 : LONG_RUN_FACTOR;
-  const gain = (criterion.isHigherBetter ? after - before : before - after) / scale;
-  const magnitude = magnitudeOf(criterion, Math.min(before, after)) / scale;
-  const isContradicted =
-    order === "better" || order === "worse"
-      ? (order === "better" ? -gain : gain) > MIN_EFFECT * magnitude
-      : isBeyondNoise(gain, difference, magnitude);
+  const magnitude = magnitudeOf(criterion, Math.min(ahead.value, behind.value)) / scale;
+  // A long run starts as the normal run with the same seed does. It dilutes an incident in an average, but not in a total.
+  const early = leadOf(ahead.early, behind.early);
+  const hasFaded = !isAverage(criterion) && early > 0 && early < Infinity && lead < MIN_KEPT_LEAD * early;
+  const isContradicted = isOrdered
+    ? hasFaded || -lead / scale > MIN_EFFECT * magnitude
+    : isBeyondNoise(lead / scale, difference, magnitude);
   return isContradicted ? { order: "unknown", isContradicted } : comparison;
 }
 

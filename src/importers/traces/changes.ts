@@ -1,21 +1,26 @@
-/** Finds endpoints whose behavior changes during a recording. A scenario has only the average. */
-import { mean } from "../../base/index.ts";
-import { dependsOnLoad, MAX_OBSERVATIONS } from "./independence.ts";
+/** Finds endpoints whose behavior changes during a recording, or with the load of another service. A scenario has only the average. */
+import { countLeading, mean, sum } from "../../base/index.ts";
+import { dependsOnLoad, MAX_OBSERVATIONS, SLACK } from "./independence.ts";
 import type { Load } from "./load.ts";
-import { endsAtTimeout } from "./policies.ts";
+import { endsAtTimeout, surpriseOf } from "./policies.ts";
 import { leadOf, type CallWaits } from "./queueing.ts";
-import { callsOf, type Endpoint } from "./requests.ts";
+import { callsOf, type Endpoint, type Request } from "./requests.ts";
 
 /** A smaller shift of the work, as a fraction of a request's time, is not a change. */
 const MIN_SHIFT = 0.1;
 
-/** Compares the earlier with the later requests of the recording that gives the load, without their known waits. */
+/**
+ * Compares the earlier with the later requests of the recording that gives the load, without their known waits.
+ *
+ * @param others - The sorted times of the requests of other services. `isShared` is set if those delay this endpoint.
+ */
 export function findChanges(
   { requests }: Endpoint,
   { fromUs, toUs }: Load,
   waits: CallWaits,
   toleranceUs: number,
-): { work: boolean; errors: boolean; calls: boolean } {
+  others: readonly Record<"startsUs" | "endsUs", Float64Array>[],
+): { work: boolean; errors: boolean; calls: boolean; isShared: boolean } {
   const stride = Math.ceil(requests.length / MAX_OBSERVATIONS);
   const calm = requests.filter(
     (one, at) =>
@@ -32,9 +37,15 @@ export function findChanges(
     .map((one) => ({ us: leadOf(one, waits) - one.queuedUs, load: one.startUs }))
     .filter(({ us }) => !Number.isNaN(us));
   const slackUs = MIN_SHIFT * mean(timed.map(({ startUs, endUs, queuedUs }) => endUs - startUs - queuedUs));
-  const failures = calm
-    .filter(({ calls }) => calls.every(({ outcome }) => outcome === "ok"))
-    .map(({ hasFailed, startUs }) => ({ us: Number(hasFailed), load: startUs }));
+  const own = requests.filter(
+    ({ startUs, outage, isShed, outcome, calls }) =>
+      startUs >= fromUs &&
+      startUs <= toUs &&
+      outage === undefined &&
+      !isShed &&
+      outcome !== "timeout" &&
+      calls.every((call) => call.outcome === "ok"),
+  );
   const whole = calm.filter(
     ({ hasFailed, calls }) => !hasFailed && calls.every(({ outcome }) => outcome === "ok"),
   );
@@ -53,7 +64,37 @@ export function findChanges(
   // The test is the one for contention, with the time in place of the load.
   return {
     work: dependsOnLoad(works, slackUs + toleranceUs),
-    errors: dependsOnLoad(failures, 0),
+    errors: hasBurstOfErrors(own),
     calls: counts.some((one) => dependsOnLoad(one, 0)),
+    isShared: others.some(({ startsUs, endsUs }) =>
+      dependsOnLoad(
+        works.map(({ us, load: atUs }) => ({
+          us,
+          load: countBefore(startsUs, atUs) - countBefore(endsUs, atUs),
+        })),
+        (SLACK / MIN_SHIFT) * slackUs + toleranceUs,
+      ),
+    ),
   };
+}
+
+const countBefore = (timesUs: Float64Array, atUs: number): number =>
+  countLeading(timesUs.length, (at) => timesUs[at]! < atUs);
+
+/** The numbers of parts into which the requests are divided to find one with more errors. */
+const PARTS = [4, 16, 64];
+/** The negative log-probability from which errors are a burst. It is high, because the attempts of a call often fail together. */
+const MIN_SURPRISE = 25;
+
+function hasBurstOfErrors(requests: readonly Request[]): boolean {
+  const hasFailed = (one: Request): number => Number(one.hasFailed || one.outcome === "error");
+  if (!requests.some(hasFailed)) return false;
+  const failures = requests.toSorted((a, b) => a.startUs - b.startUs).map(hasFailed);
+  const rate = mean(failures);
+  return PARTS.some((parts) => {
+    const size = Math.ceil(failures.length / parts);
+    return Array.from({ length: parts }, (_, at) => failures.slice(at * size, (at + 1) * size)).some(
+      (some) => surpriseOf(sum(some), some.length, rate) > MIN_SURPRISE,
+    );
+  });
 }

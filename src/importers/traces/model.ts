@@ -99,9 +99,12 @@ export const UNLIMITED = 10_000;
 const LOCK = "entry-lock";
 /** The name of the pool that stands for slots that are released before the response. */
 const WORKERS = "workers";
+/** The number of other services with which a measured limit is tested for a shared resource. */
+const MAX_CONTENDED = 5;
 const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
 const CHANGED_WORK =
   "its service time or its limit changes during the recording, and the scenario has an average";
+const SHARED_WAITS = "its service time includes waits for the requests of another service";
 const CHANGED_CALLS = "the calls that it makes change during the recording, and the scenario has the average";
 const CHANGED_ERRORS =
   "its error rate changes during the recording, as in a partial outage, and the scenario has the average";
@@ -168,6 +171,8 @@ class ModelBuilder {
   readonly #systemNames = new Namespace();
   readonly #names = new Map<Service | Endpoint, string>();
   readonly #settings: Findings = new Map();
+  /** The services whose requests delay each other. */
+  #contended: readonly Service[] = [];
   readonly #waits: CallWaits;
   /** The endpoints whose work between calls includes waits. */
   readonly #waiting = new Set<Endpoint>();
@@ -211,6 +216,7 @@ class ModelBuilder {
 
   build(): Model {
     const limits = this.#findLimits();
+    this.#contended = this.#services.filter((_, at) => limits[at]!.isReached || limits[at]!.hasContention);
     for (const endpoint of endpointsOf(this.#services))
       if (hasWaitsBetweenCalls(endpoint, this.#waits, this.#graph.toleranceUs)) this.#waiting.add(endpoint);
     const contended = this.#services
@@ -488,20 +494,35 @@ class ModelBuilder {
           : replicas,
       );
     const transactional = endpointsOf([service]).filter((one) => this.#mayHoldConnection(one));
+    const fitted = this.#concurrencyOf(service, limit);
+    // A resource that two services share leaves unexplained waits in at least one of them.
+    const others = (
+      fitted.basis === "measured"
+        ? this.#contended.filter((other) => other !== service).slice(0, MAX_CONTENDED)
+        : []
+    )
+      .map(requestsOf)
+      .map((some) => ({
+        startsUs: sortedOf(some.map(({ startUs }) => startUs)),
+        endsUs: sortedOf(some.map(({ endUs }) => endUs)),
+      }));
     const changes = new Map(
       endpointsOf([service]).map((one) => [
         one,
-        findChanges(one, this.#load, this.#waits, this.#graph.toleranceUs),
+        findChanges(one, this.#load, this.#waits, this.#graph.toleranceUs, others),
       ]),
     );
-    const fitted = this.#concurrencyOf(service, limit);
     // The waits behind a lowered limit look like longer work.
+    const change = [...changes.values()].some(({ work }) => work)
+      ? "it fits a part of the recording, and may have changed"
+      : [...changes.values()].some(({ isShared }) => isShared) &&
+        "the requests of another service delay it too, so the two may share a limit";
     const found: Finding =
-      fitted.basis === "measured" && [...changes.values()].some(({ work }) => work)
+      fitted.basis === "measured" && change !== false
         ? {
             value: fitted.value,
             basis: "assumed",
-            detail: "it fits a part of the recording, and may have changed",
+            detail: change,
             alternative: Math.ceil((fitted.value as number) / 2),
           }
         : fitted;
@@ -631,6 +652,7 @@ class ModelBuilder {
         ...(changes.get(endpoint)!.work ? [CHANGED_WORK] : []),
         ...(changes.get(endpoint)!.errors && !hasRisingErrors ? [CHANGED_ERRORS] : []),
         ...(changes.get(endpoint)!.calls ? [CHANGED_CALLS] : []),
+        ...(changes.get(endpoint)!.isShared ? [SHARED_WAITS] : []),
         ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),

@@ -82,7 +82,7 @@ const isCausedByShedding = (request: Request): boolean =>
   request.isShed || request.calls.some(({ isShed }) => isShed);
 
 /** Returns the Chernoff bound on the negative log-probability of so many failures at a steady rate. */
-function surpriseOf(failures: number, count: number, rate: number): number {
+export function surpriseOf(failures: number, count: number, rate: number): number {
   const termOf = (seen: number, expected: number): number =>
     seen === 0 ? 0 : seen * Math.log(seen / expected);
   return termOf(failures, count * rate) + termOf(count - failures, count * (1 - rate));

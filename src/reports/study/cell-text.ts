@@ -130,11 +130,14 @@ export function describeMethod({ seeds, confidence, columns, candidates }: Study
       ? "Each value is from one run, so it has no confidence interval."
       : `Each value is the mean of ${seeds} runs with the same seeds for all designs, with its ${toPercent(confidence)}% confidence interval. A value without an interval was the same in every run.`;
   const hasLongRuns = candidates.some(({ outcomes }) => outcomes.some(({ long }) => long !== undefined));
+  const hasChecks = candidates.some(({ runs }) => runs.some(([run]) => Object.keys(run!.checks).length > 0));
   const hasCosts = columns.some(({ metric }) => /^\S*cost(?: |$)/.test(metric ?? ""));
   return [
     method,
     ...(hasLongRuns
-      ? [`Metrics whose time span has no end were also checked in runs ${LONG_RUN_FACTOR} times as long.`]
+      ? [
+          `Metrics whose time span has no end were also checked in runs ${LONG_RUN_FACTOR} times as long${hasChecks ? ", but the scenario's checks were not" : ""}.`,
+        ]
       : []),
     ...(hasCosts ? ["Costs are per month."] : []),
   ].join(" ");

@@ -1,5 +1,5 @@
 /** The conclusions of a study, as sentences that the CLI, the web app and the reports share. */
-import { formatList, formatPercent, formatWordList, pluralize } from "../../base/index.ts";
+import { formatList, formatPercent, formatTime, formatWordList, pluralize } from "../../base/index.ts";
 import {
   checksOf,
   formatFailedRequests,
@@ -198,7 +198,7 @@ function effectsOnChecks(result: StudyResult, reference: number, candidate: numb
           failing!.every(({ checks }) => checks[check] === "invalid"),
       );
       const where = result.plan.scenarios.length === 1 ? "" : ` in "${name}"`;
-      const text = `${isBetter ? "No longer violates" : "Violates"} ${formatList(names, ", ", "check")}${where}.`;
+      const text = `${isBetter ? "No longer violates" : "Violates"} ${formatList(names, ", ", "check")}${where}${isBetter ? `, within ${formatTime(passing![0]!.untilUs)}` : ""}.`;
       return names.length === 0
         ? []
         : { candidate, isBetter, text, run: runOf(result, candidate, scenario, 0) };

@@ -127,6 +127,33 @@ it("does not measure a limit that is lowered late in the recording", async () =>
   expect(text).toMatch(/concurrency: \d+ # assumed/);
 });
 
+it("does not measure the errors of calls to a crashed replica as a steady rate", async () => {
+  const { text } = await importedSpans(
+    traces(6_000, 60, (t, index) => {
+      const refused = { ...answered(t), to: t + 2, children: [], error: "ECONNREFUSED" };
+      return t > 50_000 && t < 56_000 && index % 3 === 0 ? request(t, t + 3, [refused], "failed") : served(t);
+    }),
+  );
+  expect(text).toMatch(/get: .*# assumed: .*its error rate changes/);
+});
+
+it.each([1, 2, 3, 4])("does not measure a limit that two services share (seed %i)", async (seed) => {
+  const shared = slots(4);
+  const { text } = await importedSpans(
+    traces(
+      7_000,
+      58,
+      (t, _, random) => {
+        const work =
+          45 * Math.exp(0.4 * Math.sqrt(-2 * Math.log(random())) * Math.cos(2 * Math.PI * random()));
+        return { ...request(t, shared(t, work) + work, []), service: random() < 0.5 ? "web" : "api" };
+      },
+      seed,
+    ),
+  );
+  expect(text).not.toMatch(/concurrency: \d+ # measured/);
+});
+
 it("does not measure a limit that is raised late in the recording", async () => {
   const limited = slots(4);
   const { text } = await importedSpans(
