@@ -376,6 +376,14 @@ it("says that a ratio of counts is not tested for its sample size", async () => 
   expect(notes.join()).toContain("not tested whether they have enough requests");
 });
 
+it("does not call a setting ineffective if its results are only lower bounds", async () => {
+  const { notes } = await run(
+    "\n  seeds: 3\n  minimize: latency mean\n  sensitivity: services.s.serviceTime",
+    QUEUE.replace("exponential(5ms)", "15ms").replace("10s", "3s"),
+  );
+  expect(notes).toContain("The runs do not show the effect of services.s.serviceTime.");
+});
+
 describe("comparisons", () => {
   it.each(["minimize: cost", "require: metric(cost) < 9999"])(
     "do not rank a cost that depends on a rare periodic call (%s)",

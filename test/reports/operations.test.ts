@@ -573,6 +573,19 @@ run: { until: 20s }`;
     );
   });
 
+  it("does not charge steady errors to an incident", async () => {
+    const text = await textOf(
+      "slo",
+      `services: { api: { serviceTime: 1ms, errorRate: 2% }, other: { serviceTime: 1ms } }
+clients:
+  users: { calls: api, rate: 20/s, slo: 95%, policy: { timeout: 1s } }
+  ops: { calls: other, rate: 5/s, policy: { timeout: 1s } }
+faults: [{ at: 2s, crash: other, for: 1s }]
+run: { until: 10s }`,
+    );
+    expect(text).toMatch(/users \(SLO: 95%\).* The simulated incident uses (at least )?0% of/);
+  });
+
   it("does not confirm an SLO for closed-loop clients that wait half of the time", async () => {
     const yaml = small(
       "api: { serviceTime: 2ms, pauses: { interval: 200ms, duration: 100ms } }",
@@ -592,7 +605,7 @@ run: { until: 20s }`;
     ).replace("until: 2s", "until: 30s")}faults: [{ at: 10s, crash: db }]`;
     expect(await textOf("runbook", yaml)).toMatch(/none is known to cause[^]*but may later/);
     expect(await textOf("slo", yaml)).toContain(
-      "uses at least 0% of its monthly error budget, and may use more later: in a run of 5 min, the faults add 2,",
+      "uses at least 0% of its monthly error budget, and may use more later: in a run of 5 min, the faults add at least 2,",
     );
   });
 });

@@ -65,11 +65,13 @@ export type SensitivityPoint = {
   /** The index of the candidate. */
   readonly candidate: number;
   readonly effects: readonly CriterionEffect[];
-} & (
-  | { readonly kind: "setting"; readonly setting: string }
-  /** The step from the candidate with the index `reference`. `settings` are those in which the two differ. */
-  | { readonly kind: "decision"; readonly reference: number; readonly settings: readonly string[] }
-);
+} &
+  /** `isUndecided` is set if the runs cannot tell how the setting affects some criterion. */
+  (
+    | { readonly kind: "setting"; readonly setting: string; readonly isUndecided: boolean }
+    /** The step from the candidate with the index `reference`. `settings` are those in which the two differ. */
+    | { readonly kind: "decision"; readonly reference: number; readonly settings: readonly string[] }
+  );
 
 export interface CriterionEffect {
   readonly column: number;
@@ -171,25 +173,40 @@ export function analyzeStudy(
   const settings = plan.cells.flatMap((row, candidate) =>
     Array.from(
       new Set(row.flatMap(({ perturbations }) => perturbations.map(({ setting }) => setting))),
-      (setting): SensitivityPoint => ({
-        kind: "setting",
-        candidate,
-        setting,
-        effects: columns.flatMap((column, at) => {
+      (setting): SensitivityPoint => {
+        const changes = columns.flatMap((column, at) => {
           const { perturbations } = row[column.scenario]!;
           const index = perturbations.findIndex((one) => one.setting === setting);
           if (index < 0) return [];
-          const { values, relativeStep } = perturbations[index]!;
           const [low, high] = cells[candidate]![column.scenario]!.perturbed[index]!;
-          return effectOf(at, outcomeAt(at, low), outcomeAt(at, high)).map((effect) => ({
-            ...effect,
-            values,
-            elasticity: isBinary(column)
-              ? undefined
-              : elasticityOf(effect.before, effect.after, relativeStep, confidence),
-          }));
-        }),
-      }),
+          return {
+            column,
+            at,
+            before: outcomeAt(at, low),
+            after: outcomeAt(at, high),
+            ...perturbations[index]!,
+          };
+        });
+        return {
+          kind: "setting",
+          candidate,
+          setting,
+          isUndecided: changes.some(
+            ({ column, before, after }) =>
+              before.estimate?.value === Infinity ||
+              compareOutcomes(column, before, after, level).order === "unknown",
+          ),
+          effects: changes.flatMap(({ column, at, before, after, values, relativeStep }) =>
+            effectOf(at, before, after).map((effect) => ({
+              ...effect,
+              values,
+              elasticity: isBinary(column)
+                ? undefined
+                : elasticityOf(before, after, relativeStep, confidence),
+            })),
+          ),
+        };
+      },
     ),
   );
   const seeds = cells[0]![0]!.runs.length;

@@ -225,7 +225,7 @@ function measure(
     if (stalled !== undefined && result?.verdict === "valid")
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };
     const short = requests.map(whyShort).find(Boolean);
-    if (short !== undefined && (result?.isUnconfirmed === true || (result?.verdict ?? "valid") === "valid"))
+    if (short !== undefined && result?.verdict !== "invalid")
       return {
         transient: short,
         value: null,

@@ -300,7 +300,9 @@ class Planner {
     for (const text of warningsOf(scenario, { recordsLeast: true }))
       this.#warnings.push({ text, cell: where });
     const load = design.find(({ setting: [key] }) =>
-      /^(clients|workload)\b.*\.(rate|thinkTime)$/.test(formatPath(this.#resolve(key))),
+      /^(clients|workload)\b.*\.(rate|thinkTime|from|until|maxOperations)$/.test(
+        formatPath(this.#resolve(key)),
+      ),
     );
     if (load !== undefined)
       this.#warnings.push({
@@ -319,6 +321,15 @@ class Planner {
       const text = `${setting[0]} is replaced as a whole, so it loses its ${formatList(dropped)}. To keep them, set paths such as ${setting[0]}.${Object.keys(after)[0] ?? "KEY"}.`;
       if (dropped.length > 0) this.#warnings.push({ text, cell: where });
     }
+    if (
+      criteria.some(
+        ({ metric, isHigherBetter }) => isHigherBetter && metric?.startsWith("throughput") === true,
+      )
+    )
+      this.#warnings.push({
+        text: "`throughput` includes failed requests. To count only successful ones, use `goodput`.",
+        cell: where,
+      });
     const unkeyed = findUnstatedKeys(scenario);
     if (unkeyed !== undefined) {
       const problem = `the effect of a cache or of shards depends on the number of keys, which is 1 by default. Set ${unkeyed}`;

@@ -1,5 +1,5 @@
 /** Finds endpoints whose behavior changes during a recording, or with the load of another service. A scenario has only the average. */
-import { countLeading, mean, sum } from "../../base/index.ts";
+import { countLeading, mean } from "../../base/index.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK } from "./independence.ts";
 import type { Load } from "./load.ts";
 import { endsAtTimeout, surpriseOf } from "./policies.ts";
@@ -20,7 +20,7 @@ export function findChanges(
   waits: CallWaits,
   toleranceUs: number,
   others: readonly Record<"startsUs" | "endsUs", Float64Array>[],
-): { work: boolean; errors: boolean; calls: boolean; isShared: boolean } {
+): Record<"work" | "errors" | "calls" | "isShared" | "hasBadReplica", boolean> {
   const stride = Math.ceil(requests.length / MAX_OBSERVATIONS);
   const calm = requests.filter(
     (one, at) =>
@@ -64,7 +64,11 @@ export function findChanges(
   // The test is the one for contention, with the time in place of the load.
   return {
     work: dependsOnLoad(works, slackUs + toleranceUs),
-    errors: hasBurstOfErrors(own),
+    errors: hasUnevenErrors(own, inPeriods),
+    hasBadReplica: hasUnevenErrors(
+      own.filter(({ source }) => source === "server"),
+      (all) => [...Map.groupBy(all, ({ instance }) => instance).values()],
+    ),
     calls: counts.some((one) => dependsOnLoad(one, 0)),
     isShared: others.some(({ startsUs, endsUs }) =>
       dependsOnLoad(
@@ -83,18 +87,27 @@ const countBefore = (timesUs: Float64Array, atUs: number): number =>
 
 /** The numbers of parts into which the requests are divided to find one with more errors. */
 const PARTS = [4, 16, 64];
-/** The negative log-probability from which errors are a burst. It is high, because the attempts of a call often fail together. */
+/** The negative log-probability from which errors are uneven. It is high, because the attempts of a call often fail together. */
 const MIN_SURPRISE = 25;
 
-function hasBurstOfErrors(requests: readonly Request[]): boolean {
-  const hasFailed = (one: Request): number => Number(one.hasFailed || one.outcome === "error");
-  if (!requests.some(hasFailed)) return false;
-  const failures = requests.toSorted((a, b) => a.startUs - b.startUs).map(hasFailed);
-  const rate = mean(failures);
-  return PARTS.some((parts) => {
-    const size = Math.ceil(failures.length / parts);
-    return Array.from({ length: parts }, (_, at) => failures.slice(at * size, (at + 1) * size)).some(
-      (some) => surpriseOf(sum(some), some.length, rate) > MIN_SURPRISE,
-    );
+function inPeriods(requests: readonly Request[]): Request[][] {
+  const sorted = requests.toSorted((a, b) => a.startUs - b.startUs);
+  return PARTS.flatMap((parts) => {
+    const size = Math.ceil(sorted.length / parts);
+    return Array.from({ length: parts }, (_, at) => sorted.slice(at * size, (at + 1) * size));
   });
+}
+
+/** Returns whether the error rate of some group of requests differs from that of all. */
+function hasUnevenErrors(
+  requests: readonly Request[],
+  groupsOf: (all: readonly Request[]) => Request[][],
+): boolean {
+  const errorsIn = (some: readonly Request[]): number =>
+    some.filter((one) => one.hasFailed || one.outcome === "error").length;
+  const rate = errorsIn(requests) / requests.length;
+  return (
+    rate > 0 &&
+    groupsOf(requests).some((some) => surpriseOf(errorsIn(some), some.length, rate) > MIN_SURPRISE)
+  );
 }

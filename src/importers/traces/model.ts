@@ -105,6 +105,7 @@ const RISING_ERRORS = "the error rate is constant, although requests are rejecte
 const CHANGED_WORK =
   "its service time or its limit changes during the recording, and the scenario has an average";
 const SHARED_WAITS = "its service time includes waits for the requests of another service";
+const BAD_REPLICA = "its errors come mostly from some replicas, and the scenario spreads them over all";
 const CHANGED_CALLS = "the calls that it makes change during the recording, and the scenario has the average";
 const CHANGED_ERRORS =
   "its error rate changes during the recording, as in a partial outage, and the scenario has the average";
@@ -513,12 +514,16 @@ class ModelBuilder {
       ]),
     );
     // The waits behind a lowered limit look like longer work.
-    const change = [...changes.values()].some(({ work }) => work)
-      ? "it fits a part of the recording, and may have changed"
-      : [...changes.values()].some(({ isShared }) => isShared) &&
-        "the requests of another service delay it too, so the two may share a limit";
+    const [, change] =
+      (
+        [
+          ["work", "it fits a part of the recording, and may have changed"],
+          ["isShared", "the requests of another service delay it too, so the two may share a limit"],
+          ["hasBadReplica", "the replicas behave differently"],
+        ] as const
+      ).find(([key]) => [...changes.values()].some((one) => one[key])) ?? [];
     const found: Finding =
-      fitted.basis === "measured" && change !== false
+      fitted.basis === "measured" && change !== undefined
         ? {
             value: fitted.value,
             basis: "assumed",
@@ -653,6 +658,7 @@ class ModelBuilder {
         ...(changes.get(endpoint)!.errors && !hasRisingErrors ? [CHANGED_ERRORS] : []),
         ...(changes.get(endpoint)!.calls ? [CHANGED_CALLS] : []),
         ...(changes.get(endpoint)!.isShared ? [SHARED_WAITS] : []),
+        ...(changes.get(endpoint)!.hasBadReplica ? [BAD_REPLICA] : []),
         ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),

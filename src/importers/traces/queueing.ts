@@ -577,8 +577,26 @@ function findPoolInGaps(
   );
   // With an offset, the limit covers more or less than the call, which a pool step cannot express.
   if (!limit.isReached || limit.hasContention || limit.releaseOffsetUs !== undefined) return undefined;
+  if (
+    !isQueueing(
+      delayed.map((call) => gapsUs.get(call)!),
+      calls,
+      limit.atLeast,
+    )
+  )
+    return undefined;
   for (const call of delayed) waits.delayed.add(call);
   return limit;
+}
+
+/**
+ * Returns whether some waits come close to the time in which a full pool frees a connection. If none does, requests skip
+ * or share a call while others are in flight, as with a try-lock or request coalescing.
+ */
+function isQueueing(waitsUs: readonly number[], calls: readonly Request[], size: number): boolean {
+  return (
+    percentile(sortedOf(waitsUs), 0.9) >= (0.25 * percentile(sortedOf(calls.map(callTimeOf)), 0.5)) / size
+  );
 }
 
 /** Transactions are tested if this fraction of the attempts follow another one of their request. */
@@ -670,6 +688,8 @@ function findPoolBeforeSpans(
   const typicalUs = percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
   let [handoffs, crossings, filled] = [0, 0, 0];
   const delayed: Request[] = [];
+  /** For each handoff, the longest that its call can have waited. */
+  const waitsUs: number[] = [];
   const endsFirst = (a: Request, b: Request): boolean => a.receivedUs < b.receivedUs;
   for (const calls of replicas) {
     const active: Request[] = [];
@@ -691,10 +711,11 @@ function findPoolBeforeSpans(
         caller!.startUs + (hasLead ? 0 : caller!.queuedUs) < released.receivedUs - toleranceUs;
       if (!wasWaiting || call.sentUs - released!.receivedUs > HANDOFF_US + toleranceUs) continue;
       handoffs++;
+      waitsUs.push(call.sentUs - caller!.startUs);
       if (released!.endpoint.service !== call.endpoint.service) crossings++;
     }
   }
-  if (handoffs < MIN_HANDOFFS) return undefined;
+  if (handoffs < MIN_HANDOFFS || !isQueueing(waitsUs, attempts, size)) return undefined;
   // A pool for several services passes connections between them, and separate pools do not.
   const shares = Array.from(
     Map.groupBy(attempts, ({ endpoint }) => endpoint.service).values(),

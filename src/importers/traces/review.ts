@@ -8,6 +8,7 @@ import {
   groupDigits,
   isRecord,
   sum,
+  pluralize,
 } from "../../base/index.ts";
 import {
   formatFlowYaml,
@@ -27,10 +28,31 @@ import {
   type Findings,
 } from "./setting.ts";
 
+const STATED = "stated by you";
+
 /** Returns a copy of a system in which a setting has the value that the user states. The caller validates it. */
 export function withAnswer(system: ImportedSystem, setting: string, text: string): ImportedSystem {
   const settings = structuredClone(system.settings);
   setAnswer(settings, (parsePath(setting) ?? [setting]) as string[], parseSettingValue(text));
+  for (const [name, before] of sectionOf(system.settings, "services") as Map<string, Findings>) {
+    const after = sectionOf(settings, "services").get(name);
+    if (!(before instanceof Map && after instanceof Map)) continue;
+    const [seen, stated] = [before, after].map((one) => findingOf(one, "replicas")?.value ?? 1);
+    const limit = findingOf(after, "concurrency");
+    if (
+      seen === stated ||
+      typeof stated !== "number" ||
+      limit?.basis !== "measured" ||
+      limit.detail === STATED
+    )
+      continue;
+    after.set("concurrency", {
+      value: limit.value,
+      basis: "assumed",
+      detail: `measured for ${pluralize(seen as number, "replica")}; it differs if the traces cover all ${stated}`,
+      alternative: Math.ceil(((limit.value as number) * (seen as number)) / stated),
+    });
+  }
   return { ...system, settings };
 }
 
@@ -40,7 +62,7 @@ function setAnswer(findings: Findings, [key, ...rest]: readonly string[], value:
   if (rest.length === 0 && isSection && isRecord(value))
     for (const [inner, one] of Object.entries(asRecord(value)))
       setAnswer(sectionOf(findings, key!), [inner], one);
-  else if (rest.length === 0) findings.set(key!, measured(value, "stated by you"));
+  else if (rest.length === 0) findings.set(key!, measured(value, STATED));
   else if (isSection || found === undefined) setAnswer(sectionOf(findings, key!), rest, value);
   else
     findings.set(key!, {

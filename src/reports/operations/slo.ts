@@ -211,7 +211,7 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
       ({ name }) => name,
     );
   const misses = (group: Group): number => Number(mean(group.normal.map(burnRateOf)) > 1);
-  const used = (group: Group): number => mean(group.runs.map(({ budgetUsed }) => budgetUsed));
+  const used = (group: Group): number => mean(addedUseOf(group));
   const usual = byName(normal);
   const hasRecovered = runs.every((one) => one.hasRecovered);
   const isUndersampled = normal[0]!.failureCounts.some(
@@ -291,7 +291,7 @@ function compareLater(
   const added = faulty.bad - usual.bad;
   const harm =
     added > 4 * Math.sqrt(usual.bad) + MAX_CHANGE * incident.bad
-      ? `in ${run}, the faults add ${pluralize(added, "bad request")} after ${formatDays(fromUs)}`
+      ? `in ${run}, the faults add at least ${pluralize(added, "bad request")} after ${formatDays(fromUs)}`
       : undefined;
   if (long.normal.exceededLimit !== undefined)
     return { isMet: false, change: `${run} exceeds its limit of ${long.normal.exceededLimit}`, harm };
@@ -404,9 +404,17 @@ function formatSteadyUse({ normal: runs, tooShort }: Group): string {
   );
 }
 
-function formatUse({ runs, isOngoing, inconclusive, blocked }: Group): string {
+/** Returns the part of the budget that the faults add to that of normal operation, for each seed. */
+function addedUseOf({ runs, normal }: Pick<Group, "runs" | "normal">): number[] {
+  return runs.map((one, at) => one.budgetUsed - (normal[at]?.budgetUsed ?? 0));
+}
+
+function formatUse(
+  { runs, isOngoing, inconclusive, blocked }: Group,
+  used = runs.map((one) => one.budgetUsed),
+): string {
   if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
-  return `${isOngoing || (blocked ?? inconclusive) !== undefined ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
+  return `${isOngoing || (blocked ?? inconclusive) !== undefined ? "at least " : ""}${formatEstimate(meanOf(used), (part) => percent(Math.max(0, part)))}`;
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
@@ -419,7 +427,7 @@ function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, bloc
   if (normal.some(({ verdict }) => verdict === "undecided")) return "unknown";
   if (isOngoing) return "unknown, because the incident outlasts the run";
   if (inconclusive !== undefined) return "unknown, because the incident may outlast the run";
-  const added = meanOf(runs.map((one, at) => one.budgetUsed - (normal[at]?.budgetUsed ?? 0)));
+  const added = meanOf(addedUseOf({ runs, normal }));
   const { value, low = value, high = value } = added;
   if (high <= 0) return "no limit found";
   const usual = attainmentOf(normal).estimate;
@@ -459,7 +467,7 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   );
   const alerts =
     fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
-  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}${stalled === undefined ? "" : ` The incident can be worse: ${stalled}.`}`;
+  return `${opening} The simulated incident uses ${formatUse(group, addedUseOf(group))} of its monthly error budget${ending}. ${alerts}${stalled === undefined ? "" : ` The incident can be worse: ${stalled}.`}`;
 }
 
 /** Returns whether some runs spend the error budget significantly faster than a burn rate. */

@@ -340,19 +340,22 @@ function notesOf(result: StudyResult): string[] {
   const signatures = Map.groupBy(candidates, ({ runs }) => JSON.stringify(runs));
   const inert = Map.groupBy(
     result.points.flatMap((point) => (point.kind === "setting" && point.effects.length === 0 ? point : [])),
-    ({ setting }) => setting,
+    ({ setting, isUndecided }) =>
+      isUndecided
+        ? `The runs do not show the effect of ${setting}`
+        : `A small change of ${setting} has no effect that exceeds both the noise and 1%`,
   );
   return [
     ...(seeds < MIN_COMPARED_SEEDS
       ? [
           `With fewer than ${MIN_COMPARED_SEEDS} seeds, differences cannot be told from noise, so nothing is compared.`,
         ]
-      : Array.from(inert, ([setting, points]) => {
+      : Array.from(inert, ([text, points]) => {
           const where =
             candidates.length === 1
               ? ""
               : ` in ${listOf(points.map(({ candidate }) => candidates[candidate]!))}`;
-          return `A small change of ${setting} has no effect that exceeds both the noise and 1%${where}.`;
+          return `${text}${where}.`;
         })),
     ...Array.from(signatures.values()).flatMap((same) =>
       same.length < 2

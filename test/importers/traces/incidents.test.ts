@@ -154,6 +154,31 @@ it.each([1, 2, 3, 4])("does not measure a limit that two services share (seed %i
   expect(text).not.toMatch(/concurrency: \d+ # measured/);
 });
 
+it("invents no pool if requests skip a call while another is in flight", async () => {
+  let freeAt = 0;
+  const { text } = await importedSpans(
+    traces(6_000, 100, (t, _, random) => {
+      const sent = t + 1 + 2 * random();
+      if (sent < freeAt) return request(t, sent + 1, []);
+      freeAt = sent + 30 + 40 * random();
+      return request(t, freeAt + 1, [
+        call("web", { service: "db", name: "get", from: sent + 1, to: freeAt - 1 }),
+      ]);
+    }),
+  );
+  expect(text).not.toContain("pools");
+});
+
+it("does not measure the errors of one replica as those of all", async () => {
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) => ({
+      ...request(t, t + 20, [], index % 3 === 0 ? "failed" : undefined),
+      instance: `web-${index % 3}`,
+    })),
+  );
+  expect(text).toMatch(/home: .*# assumed: .*mostly from some replicas/);
+});
+
 it("does not measure a limit that is raised late in the recording", async () => {
   const limited = slots(4);
   const { text } = await importedSpans(

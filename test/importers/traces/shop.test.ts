@@ -82,6 +82,14 @@ describe("with the incident", async () => {
   });
 });
 
+it("assumes a measured limit if the user states another number of replicas", async () => {
+  const { system } = await imported([STEADY]);
+  expect(describeSystem(system).text).toMatch(/concurrency: 4 # measured/);
+  expect(describeSystem(withAnswer(system, "services.stock.replicas", "2")).text).toContain(
+    "services.stock.concurrency: { value: 4, alternative: 2 }",
+  );
+});
+
 it("reports no effect for assumptions that leave the runs unchanged", async () => {
   const { text } = await imported([STEADY, INCIDENT]);
   const ranking = new AssumptionRanking();
