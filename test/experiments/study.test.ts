@@ -157,6 +157,16 @@ describe("requirements", () => {
       "with: { clients.users: { calls: s, thinkTime: 20ms, policy: {} } }, faults: [{ at: 4s, pause: s1, for: 3s }], require: metric(latency p95 to 9s) < 2 * metric(latency p95 to 4s)",
       /closed-loop clients did not send/,
     ],
+    [
+      "a long outage has only begun to use the error budget",
+      "with: { clients.users.policy.timeout: 1s }, faults: [{ at: 9900ms, crash: s1, for: 1h }], require: metric(error-budget) < 1%",
+      /can do harm after the end/,
+    ],
+    [
+      "a fault uses the error budget without end",
+      "with: { clients.users.policy.timeout: 1s }, faults: [{ at: 1s, every: 5s, crash: s1, for: 1s }], require: metric(error-budget) < 1%",
+      /repeats after the end/,
+    ],
     ["a negated limit has too few requests", "require: not (metric(error-rate) > 0.01%)", /needs 29956/],
     [
       "an alternative has too few requests",
@@ -395,6 +405,20 @@ describe("comparisons", () => {
       expect(column(result)[0]!.versusBest).toMatchObject({ name: "rare", order: "unknown" });
     },
   );
+
+  it("do not call a design more expensive while its cache is filling", async () => {
+    const result = await run(
+      "\n  seeds: 3\n  candidates: { warm: { services.c.warm: true }, cold: {} }\n  minimize: cost",
+      `
+prices: { millionRequests: { db: 10 } }
+services: { c: { program: cache, calls: db, capacity: 2000 }, db: { serviceTime: 1ms } }
+clients: { users: { calls: c, rate: 40/s, keys: 2000, mix: { read: 1 }, policy: { timeout: 1s } } }
+run: { until: 3s }`,
+    );
+    const [warm, cold] = column(result);
+    expect(cold!.estimate!.value).toBeGreaterThan(warm!.estimate!.value);
+    expect([cold!.versusBest!.order, result.sensitivityPoints]).toEqual(["unknown", []]);
+  });
 
   it("do not call a design cheaper because it defers its work beyond the long runs", async () => {
     const result = await run(

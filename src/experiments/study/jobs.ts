@@ -37,6 +37,7 @@ import {
   describeRareDelay,
   describeRareFailures,
   describeStalledClients,
+  describeUnfinishedFault,
   isBilledByUse,
   repairTimeUs,
   whyShortForCost,
@@ -224,6 +225,19 @@ function measure(
       .find((text) => typeof text === "string");
     if (stalled !== undefined && result?.verdict === "valid")
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };
+    const fault = requests.some(({ name }) => name === "error-budget")
+      ? describeUnfinishedFault(scenario)
+      : undefined;
+    if (fault !== undefined && result?.verdict !== "invalid")
+      return {
+        value: null,
+        ...measured,
+        ...(typeof measured?.value === "number" && {
+          bounds: [measured.bounds?.[0] ?? measured.value, Infinity],
+          note: fault,
+        }),
+        ...(result && { verdict: "unknown", evidence: fault }),
+      };
     const short = requests.map(whyShort).find(Boolean);
     if (short !== undefined && result?.verdict !== "invalid")
       return {

@@ -1,5 +1,6 @@
 /** The statistics of one criterion: its value for a design, whether that meets the limit, and how two designs differ. */
 import { createMoments, formatTime, groupDigits, mean, sum } from "../../base/index.ts";
+import { isCostMetric } from "../../scenario/index.ts";
 import { minSampleSize, proportionInterval } from "../statistics/confidence-intervals.ts";
 import {
   clampInterval,
@@ -331,7 +332,11 @@ export function compareOutcomes(
   // A design that looks better can lose its lead after even the long runs.
   const isUnsettled = ({ long, transient }: Outcome): boolean =>
     long !== undefined && (transient ?? long.contradicting) !== undefined;
-  if (isOrdered && isUnsettled(leader) && !isUnsettled(follower)) return { order: "unknown" };
+  // A cost is extrapolated to a month, so both must be settled.
+  const isOpen = isCostMetric(criterion.metric ?? "")
+    ? isUnsettled(leader) || isUnsettled(follower)
+    : isUnsettled(leader) && !isUnsettled(follower);
+  if (isOrdered && isOpen) return { order: "unknown" };
   const [ahead, behind] = [leader.long, follower.long];
   if (ahead?.value === undefined || behind?.value === undefined) return comparison;
   const leadOf = (a: number, b: number): number => (a === b ? 0 : criterion.isHigherBetter ? a - b : b - a);

@@ -112,6 +112,21 @@ export function describeStalledClients(scenario: Scenario, of?: readonly string[
   })[0];
 }
 
+/** Describes a fault whose harm can continue after the end of a run. */
+export function describeUnfinishedFault({ document, untilUs }: Scenario): string | undefined {
+  return document.faults.flatMap((fault) => {
+    const atUs = meanUs(fault.at);
+    if (fault.disabled || atUs >= untilUs) return [];
+    if (fault.every !== undefined && (fault.until ?? Infinity) > untilUs)
+      return "a fault repeats after the end of the run";
+    const forUs = "for" in fault ? fault.for : undefined;
+    const isOpen = forUs === undefined ? atUs > LATE * untilUs : atUs + forUs > untilUs;
+    return isOpen
+      ? `the fault at ${formatDuration(Math.round(atUs))} can do harm after the end of the run`
+      : [];
+  })[0];
+}
+
 export function isBilledByUse({ document: { prices } }: Scenario): boolean {
   return (prices?.millionRequests ?? prices?.crossZoneGB ?? prices?.crossRegionGB) !== undefined;
 }

@@ -106,6 +106,7 @@ const CHANGED_WORK =
   "its service time or its limit changes during the recording, and the scenario has an average";
 const SHARED_WAITS = "its service time includes waits for the requests of another service";
 const BAD_REPLICA = "its errors come mostly from some replicas, and the scenario spreads them over all";
+const HIDDEN_WAITS = "its service time includes the waits behind requests whose spans are missing";
 const CHANGED_CALLS = "the calls that it makes change during the recording, and the scenario has the average";
 const CHANGED_ERRORS =
   "its error rate changes during the recording, as in a partial outage, and the scenario has the average";
@@ -358,7 +359,7 @@ class ModelBuilder {
     )?.releaseOffsetUs;
     const notes = [
       offsetUs !== undefined &&
-        `The waits in ${label} fit best if a slot is ${describeRelease(offsetUs)}. ${offsetUs < 0 ? "The cause can be a streamed response, a pool that only a part of the request holds, or a limit that changed. The scenario has a pool for that part." : "The cause can be cleanup after the response, or a limit that changed. The scenario adds that time to the work, so its latency is too high."}`,
+        `The waits in ${label} fit best if a slot is ${describeRelease(offsetUs)}. ${offsetUs < 0 ? "The cause can be a streamed response, a pool that only a part of the request holds, a limit that changed or that replicas share, or traces that are a sample (see `--sampling-rate`). The scenario has a pool for that part." : "The cause can be cleanup after the response, or a limit that changed. The scenario adds that time to the work, so its latency is too high."}`,
       uneven !== undefined &&
         `The replicas of ${label} have different limits, from ${uneven.atLeast} to at least ${uneven.highest}. The scenario gives all of them the lowest, because that replica saturates first under an even load. Its latency is then too high.`,
       imbalance !== undefined &&
@@ -496,8 +497,9 @@ class ModelBuilder {
       );
     const transactional = endpointsOf([service]).filter((one) => this.#mayHoldConnection(one));
     const fitted = this.#concurrencyOf(service, limit);
+    const hasHiddenWaits = limit.isReached && hasLostSpans(requests);
     // A resource that two services share leaves unexplained waits in at least one of them.
-    const others = (
+    const neighbors = (
       fitted.basis === "measured"
         ? this.#contended.filter((other) => other !== service).slice(0, MAX_CONTENDED)
         : []
@@ -510,7 +512,7 @@ class ModelBuilder {
     const changes = new Map(
       endpointsOf([service]).map((one) => [
         one,
-        findChanges(one, this.#load, this.#waits, this.#graph.toleranceUs, others),
+        findChanges(one, this.#load, this.#waits, this.#graph.toleranceUs, neighbors),
       ]),
     );
     // The waits behind a lowered limit look like longer work.
@@ -659,6 +661,7 @@ class ModelBuilder {
         ...(changes.get(endpoint)!.calls ? [CHANGED_CALLS] : []),
         ...(changes.get(endpoint)!.isShared ? [SHARED_WAITS] : []),
         ...(changes.get(endpoint)!.hasBadReplica ? [BAD_REPLICA] : []),
+        ...(hasHiddenWaits ? [HIDDEN_WAITS] : []),
         ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),

@@ -592,8 +592,22 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
       isUniform(sortedOf(some), (hasJitter ? lowest : 1) * longestUs, longestUs),
     );
   });
-  const detail = "the waits fit no single exponential backoff; it may have changed";
-  return fits ? findings : findings.map(([key, { value }]) => [key, { value, basis: "assumed", detail }]);
+  const filled = chains.filter(([failed, retry]) =>
+    failed!.caller?.calls.some(
+      (call) =>
+        retry !== undefined &&
+        call.sentUs >= failed!.receivedUs &&
+        call.receivedUs <= retry.sentUs &&
+        2 * callTimeOf(call) > retry.sentUs - failed!.receivedUs,
+    ),
+  );
+  const isBusy = 2 * filled.length > first!.length;
+  const detail = isBusy
+    ? "other calls fill the time between the attempts"
+    : "the waits fit no single exponential backoff; it may have changed";
+  return fits && !isBusy
+    ? findings
+    : findings.map(([key, { value }]) => [key, { value, basis: "assumed", detail }]);
 }
 
 /** Returns whether sorted waits can come from a uniform range, given their number and the delay of timers. */

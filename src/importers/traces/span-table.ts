@@ -224,7 +224,7 @@ export class SpanReader implements RecordSink {
       span.id === "" ||
       !(span.startUs > 0 && span.durationUs >= 0 && Number.isFinite(span.startUs + span.durationUs))
     )
-      return this.#table.drop("without an ID, a start time or a duration");
+      return this.#table.drop("without an ID, a start time or a valid duration");
     const row = this.#table.add(
       span.kind === "client" && isConnect(span) ? { ...span, kind: "internal" } : span,
     );

@@ -157,7 +157,7 @@ describe("bad input", () => {
   it("says why no span is usable", async () => {
     const result = await tryImport([JSON.stringify([{ ...zipkinSpans[0], duration: undefined }])]);
     expect(!result.ok && result.error[0]!.problem).toContain(
-      "1 span without an ID, a start time or a duration",
+      "1 span without an ID, a start time or a valid duration",
     );
   });
 

@@ -179,6 +179,19 @@ it("does not measure the errors of one replica as those of all", async () => {
   expect(text).toMatch(/home: .*# assumed: .*mostly from some replicas/);
 });
 
+it("does not measure a backoff that consists of another call", async () => {
+  const lookUp = (t: number): Span =>
+    call("web", { service: "auth", name: "check", from: t + 2, to: t + 20 });
+  const { text } = await importedSpans(
+    traces(1_200, 20, (t, index) =>
+      index % 10 === 0
+        ? request(t, t + 570, [lookUp(t), timedOut(t + 22), lookUp(t + 522), answered(t + 544)])
+        : request(t, t + 46, [lookUp(t), answered(t + 22)]),
+    ),
+  );
+  expect(text).toMatch(/initialBackoff: 22ms # assumed: other calls fill/);
+});
+
 it("does not measure a limit that is raised late in the recording", async () => {
   const limited = slots(4);
   const { text } = await importedSpans(
