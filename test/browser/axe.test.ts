@@ -198,6 +198,8 @@ async function walkPages(walk: Walk): Promise<void> {
   await page.evaluate(() => (location.hash = "#/study/studies/checkout"));
   await page.getByText("102 runs").waitFor();
   await page.getByRole("button", { name: /^monolith, normal/ }).click();
+  // The click scrolls the workspace bar under the site header, and axe measures only the uncovered part of a link.
+  await page.evaluate(() => scrollTo(0, 0));
   await walk.stop("study");
   await page.evaluate(() => (location.hash = "#/find?holds=pram&broken=writes-follow-reads"));
   await page.getByRole("img", { name: /^Witness: / }).waitFor();
