@@ -1,9 +1,10 @@
-import { resolve } from "node:path";
+import { readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { call, toOtlp, traces } from "../importers/traces/recording.ts";
 import { createCliSandbox } from "./command.ts";
 
-const { run, interrupt, write, files } = createCliSandbox();
+const { run, interrupt, runAfter, write, files, path } = createCliSandbox();
 const SPANS = toOtlp(
   traces(40, 1, (at) => ({
     service: "web",
@@ -58,6 +59,19 @@ it("points to the import if traces are run as a scenario", async () => {
   write("one.json", SPANS.split("\n")[0]!);
   expect((await run("run", "one.json")).err).toContain("lightcone import one.json");
 });
+
+it("writes the scenario without a ranking if Ctrl+C stops that", () => {
+  const interrupter = `
+    const write = process.stdout.write.bind(process.stdout);
+    process.stdout.write = (text, ...rest) => {
+      if (String(text).includes("Ranking the")) setTimeout(() => process.kill(process.pid, "SIGINT"), 100);
+      return write(text, ...rest);
+    };`;
+  const traced = resolve("examples/traces/shop-steady.jsonl.gz");
+  expect(runAfter(interrupter, "import", traced, "--out", "unranked.yaml").code).toBe(2);
+  const text = readFileSync(join(path(), "unranked.yaml"), "utf8");
+  expect([text.includes("alternative:"), text.includes("effect:")]).toEqual([true, false]);
+}, 300_000);
 
 it("stops on Ctrl+C, and writes nothing", () => {
   const { code } = interrupt(

@@ -168,8 +168,8 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
         ? []
         : [
             knowsRecovery && loadFactorOf(assumed.step! + MIN_STEPS) <= 1
-              ? `The recorded load of ${this.#formatLoad(1)} is above that threshold, so a short stall can cause a lasting outage.`
-              : `The recorded load is ${this.#formatLoad(1)}.`,
+              ? `The scenario's load of ${this.#formatLoad(1)} is above that threshold, so a short stall can cause a lasting outage.`
+              : `The scenario's load is ${this.#formatLoad(1)}.`,
           ]),
       ...(ranges.length === 0
         ? []

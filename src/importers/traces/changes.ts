@@ -1,7 +1,6 @@
-/** Finds endpoints whose behavior changes during a recording, or with the load of another service. A scenario has only the average. */
-import { countLeading, mean } from "../../base/index.ts";
+/** Finds what changes during a recording, or with the load of another service. A scenario has only the average. */
+import { countLeading, mean, sum } from "../../base/index.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK } from "./independence.ts";
-import type { Load } from "./load.ts";
 import { endsAtTimeout, surpriseOf } from "./policies.ts";
 import { leadOf, type CallWaits } from "./queueing.ts";
 import { callsOf, type Endpoint, type Request } from "./requests.ts";
@@ -16,7 +15,7 @@ const MIN_SHIFT = 0.1;
  */
 export function findChanges(
   { requests }: Endpoint,
-  { fromUs, toUs }: Load,
+  { fromUs, toUs }: Readonly<Record<"fromUs" | "toUs", number>>,
   waits: CallWaits,
   toleranceUs: number,
   others: readonly Record<"startsUs" | "endsUs", Float64Array>[],
@@ -46,6 +45,7 @@ export function findChanges(
       outcome !== "timeout" &&
       calls.every((call) => call.outcome === "ok"),
   );
+  const served = own.filter(({ source }) => source === "server");
   const whole = calm.filter(
     ({ hasFailed, calls }) => !hasFailed && calls.every(({ outcome }) => outcome === "ok"),
   );
@@ -64,10 +64,11 @@ export function findChanges(
   // The test is the one for contention, with the time in place of the load.
   return {
     work: dependsOnLoad(works, slackUs + toleranceUs),
-    errors: hasUnevenErrors(own, inPeriods),
-    hasBadReplica: hasUnevenErrors(
-      own.filter(({ source }) => source === "server"),
-      (all) => [...Map.groupBy(all, ({ instance }) => instance).values()],
+    errors: isUneven(inPeriods(own), hasError, MIN_ERROR_SURPRISE),
+    hasBadReplica: isUneven(
+      [[...Map.groupBy(served, ({ instance }) => instance).values()]],
+      hasError,
+      MIN_ERROR_SURPRISE,
     ),
     calls: counts.some((one) => dependsOnLoad(one, 0)),
     isShared: others.some(({ startsUs, endsUs }) =>
@@ -85,29 +86,66 @@ export function findChanges(
 const countBefore = (timesUs: Float64Array, atUs: number): number =>
   countLeading(timesUs.length, (at) => timesUs[at]! < atUs);
 
-/** The numbers of parts into which the requests are divided to find one with more errors. */
+/** The numbers of parts into which a recording is divided to find one that differs. */
 const PARTS = [4, 16, 64];
-/** The negative log-probability from which errors are uneven. It is high, because the attempts of a call often fail together. */
-const MIN_SURPRISE = 25;
+/** The negative log-probability from which a part differs. It is higher for errors, because the attempts of a call often fail together. */
+const [MIN_SURPRISE, MIN_ERROR_SURPRISE] = [12, 25];
 
-function inPeriods(requests: readonly Request[]): Request[][] {
+const hasError = ({ hasFailed, outcome }: Request): boolean => hasFailed || outcome === "error";
+
+/** Returns whether a count differs from its expected value by more than chance, and by enough to matter. */
+const differs = (count: number, total: number, share: number, minSurprise: number): boolean =>
+  Math.abs(count - share * total) > MIN_SHIFT * share * total &&
+  surpriseOf(count, total, share) > minSurprise;
+
+/** Returns several divisions of requests into consecutive parts of equal size. */
+function inPeriods(requests: readonly Request[]): Request[][][] {
   const sorted = requests.toSorted((a, b) => a.startUs - b.startUs);
-  return PARTS.flatMap((parts) => {
+  return PARTS.map((parts) => {
     const size = Math.ceil(sorted.length / parts);
     return Array.from({ length: parts }, (_, at) => sorted.slice(at * size, (at + 1) * size));
   });
 }
 
-/** Returns whether the error rate of some group of requests differs from that of all. */
-function hasUnevenErrors(
-  requests: readonly Request[],
-  groupsOf: (all: readonly Request[]) => Request[][],
+/** Returns whether the share of the selected requests in a part of some division differs from that in all parts. */
+function isUneven(
+  divisions: readonly Request[][][],
+  selects: (request: Request) => boolean,
+  minSurprise: number,
 ): boolean {
-  const errorsIn = (some: readonly Request[]): number =>
-    some.filter((one) => one.hasFailed || one.outcome === "error").length;
-  const rate = errorsIn(requests) / requests.length;
-  return (
-    rate > 0 &&
-    groupsOf(requests).some((some) => surpriseOf(errorsIn(some), some.length, rate) > MIN_SURPRISE)
+  return divisions.some((parts) => {
+    const counts = parts.map((part) => part.filter(selects).length);
+    const share = sum(counts) / sum(parts.map(({ length }) => length));
+    return parts.some(({ length }, at) => differs(counts[at]!, length, share, minSurprise));
+  });
+}
+
+/** Returns whether the shares of the endpoints among some requests change over time. */
+export function hasChangingMix(requests: readonly Request[]): boolean {
+  const divisions = inPeriods(requests);
+  return [...new Set(requests.map(({ endpoint }) => endpoint))].some((endpoint) =>
+    isUneven(divisions, (request) => request.endpoint === endpoint, MIN_SURPRISE),
   );
+}
+
+/**
+ * Returns the lowest and the highest rate in equal parts of a period, as multiples of the mean rate. Returns undefined
+ * if Poisson arrivals at a constant rate explain the differences.
+ */
+export function findRateRange(
+  requests: readonly Request[],
+  fromUs: number,
+  toUs: number,
+): [low: number, high: number] | undefined {
+  for (const parts of PARTS) {
+    const counts = Array.from({ length: parts }, () => 0);
+    for (const { startUs } of requests)
+      counts[Math.min(parts - 1, Math.floor((parts * (startUs - fromUs)) / (toUs - fromUs)))]!++;
+    if (counts.some((count) => differs(count, requests.length, 1 / parts, MIN_SURPRISE)))
+      return [
+        (parts * Math.min(...counts)) / requests.length,
+        (parts * Math.max(...counts)) / requests.length,
+      ];
+  }
+  return undefined;
 }

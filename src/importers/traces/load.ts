@@ -8,9 +8,10 @@ import {
   standardDeviation,
   sum,
 } from "../../base/index.ts";
-import { overlapsOf } from "./concurrency-limit.ts";
+import { findRateRange } from "./changes.ts";
+import { overlapsOf, Z } from "./concurrency-limit.ts";
 import { attemptsOf, sortedOf } from "./policies.ts";
-import { endpointsOf, type CallGraph, type Request } from "./requests.ts";
+import { endpointsOf, rootOf, type CallGraph, type Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
 
 export interface Load {
@@ -97,10 +98,8 @@ export function inferLoad(
   const endUs = recording.reduce((latest, entry) => Math.max(latest, entry.endUs), fromUs);
   const statedWeightOf = (entry: Request): number => 1 / (samplingRates.get(entry) ?? 1);
   const scale = samplingRate === undefined ? 1 : 1 / samplingRate / mean(entries.map(statedWeightOf));
-  const weightOf = (request: Request): number => {
-    while (samplingRates.size > 0 && request.caller !== undefined) request = request.caller;
-    return scale * statedWeightOf(request);
-  };
+  const weightOf = (request: Request): number =>
+    samplingRates.size === 0 ? scale : scale * statedWeightOf(rootOf(request));
   const weightDoubt =
     entries.some((one) => statedWeightOf(one) > 1) && !entries.every((one) => samplingRates.has(one))
       ? "traces without a sampling rate are taken to be complete"
@@ -134,12 +133,13 @@ export function inferLoad(
   const isBounded =
     inFlight.length >= MIN_SPACING_SAMPLES &&
     2 * (percentile(inFlight, 0.1) + 1) > percentile(inFlight, 0.9) + 1;
-  const users = isEvenlySpaced ? undefined : closedLoopUsersOf(inFlight, recording.length);
+  const users = isEvenlySpaced ? undefined : closedLoopUsersOf(inFlight, recording, toleranceUs);
   if (users !== undefined)
     notes.push(
       `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals, which do not slow down with the system, so its latency can be much higher.`,
     );
-  if (variation > BURSTY_VARIATION && !isDamaged)
+  const isChanging = hasRate && findRateRange(recording, fromUs, toUs) !== undefined;
+  if ((isChanging || variation > BURSTY_VARIATION) && !isDamaged)
     notes.push(
       "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so it can queue less than the recorded system did.",
     );
@@ -150,7 +150,8 @@ export function inferLoad(
     return recorded.length < MIN_REQUESTS ? some : recorded;
   };
   const rateOf: Load["rateOf"] = (some) => {
-    const { length } = some.filter(isRecorded);
+    const recorded = some.filter(isRecorded);
+    const { length } = recorded;
     const share = sum(typicalOf(some).map(weightOf)) / (length < MIN_REQUESTS ? total : recordedTotal);
     const own = Number((perSecond * share).toPrecision(3));
     const value = `${own}/s`;
@@ -165,6 +166,13 @@ export function inferLoad(
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}; ${weightDoubt}` };
     if (isDamaged)
       return { value, perSecond: own, basis: "lower bound", detail: `${evidence}, but a file is damaged` };
+    const range = findRateRange(recorded, fromUs, toUs)?.map((factor) =>
+      Number((factor * own).toPrecision(2)),
+    );
+    if (range !== undefined) {
+      const detail = `the mean of ${evidence}; the rate varies from ${range.join("/s to ")}/s`;
+      return { value, perSecond: own, basis: "assumed", detail };
+    }
     const isKnown = isSampled || samplingRate !== undefined;
     return {
       ...measured(value, isKnown ? evidence : `${evidence}, if every request was traced`),
@@ -199,11 +207,25 @@ function inFlightOf(entries: readonly Request[], toleranceUs: number): Float64Ar
   return new Float64Array(counts).sort();
 }
 
-/** Returns the number of users if most requests arrive when exactly one of them is idle. Independent arrivals rarely reach their peak. */
-function closedLoopUsersOf(inFlight: Float64Array, requests: number): number | undefined {
+/**
+ * Returns the number of users if many requests arrive when exactly one of them is idle. Independent arrivals rarely
+ * reach their peak, and they find the time-average number in flight (PASTA; Wolff 1982). A user finds fewer.
+ */
+function closedLoopUsersOf(
+  inFlight: Float64Array,
+  entries: readonly Request[],
+  toleranceUs: number,
+): number | undefined {
+  if (entries.length < MIN_SPACING_SAMPLES) return undefined;
   const most = inFlight.at(-1) ?? 0;
   const atPeak = inFlight.length - inFlight.indexOf(most);
-  return requests >= MIN_SPACING_SAMPLES && most > 0 && 2 * atPeak > requests ? most + 1 : undefined;
+  if (most > 0 && 2 * atPeak > entries.length) return most + 1;
+  // Rejections also keep the number in flight low.
+  if (inFlight.length < 0.99 * entries.length || atPeak < MIN_SPACING_SAMPLES / 2) return undefined;
+  const busyUs = sum(entries.map(({ startUs, endUs }) => Math.max(0, endUs - startUs - toleranceUs)));
+  const expected = (entries.length * busyUs) / (entries.at(-1)!.startUs - entries[0]!.startUs);
+  const found = inFlight.reduce((total, count) => total + count, 0);
+  return found < 0.9 * expected - Z * Math.sqrt(expected) ? most + 1 : undefined;
 }
 
 /** A request that lasts this many times the median of its endpoint is not merely slow. */

@@ -10,7 +10,7 @@ import {
   pluralize,
   sum,
 } from "../../base/index.ts";
-import { findChanges } from "./changes.ts";
+import { findChanges, hasChangingMix } from "./changes.ts";
 import { isRead } from "./conventions.ts";
 import { formatMeasured } from "./distribution.ts";
 import { inferLoad, type Coverage, type Load } from "./load.ts";
@@ -217,6 +217,11 @@ class ModelBuilder {
   }
 
   build(): Model {
+    const { renamed } = this.#systemNames;
+    if (renamed.length > 0)
+      this.#graph.notes.push(
+        `Renamed ${formatList(renamed)}, because the name is reserved or belongs to another service or its replica.`,
+      );
     const limits = this.#findLimits();
     this.#contended = this.#services.filter((_, at) => limits[at]!.isReached || limits[at]!.hasContention);
     for (const endpoint of endpointsOf(this.#services))
@@ -421,7 +426,7 @@ class ModelBuilder {
     return {
       value: maxInFlight ?? Math.max(UNLIMITED, 2 * limit.atLeast),
       basis: "assumed",
-      detail: "no limit was reached",
+      detail: `no limit was reached${requests.some(({ outage }) => outage !== undefined) ? " outside outages" : ""}`,
       atLeast: limit.atLeast,
       // A sample shows fewer requests in flight than there were.
       alternative: this.#load.isSampled ? Math.max(limit.atLeast, neededOf()) : limit.atLeast,
@@ -777,11 +782,14 @@ class ModelBuilder {
               detail: `a closed loop saturated the system at ${perSecond}/s`,
             },
       );
-      const { weightDoubt } = this.#load;
+      const doubt =
+        mix.length > 1 && hasChangingMix(typical)
+          ? "the average; it changes during the recording"
+          : this.#load.weightDoubt;
       if (mix.length > 1)
         group.set("mix", {
           ...measured(Object.fromEntries(mix), `percent of ${groupDigits(typical.length)}`),
-          ...(weightDoubt !== undefined && { basis: "assumed", detail: weightDoubt }),
+          ...(doubt !== undefined && { basis: "assumed", detail: doubt }),
         });
       group.set(
         "policy",

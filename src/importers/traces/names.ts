@@ -23,6 +23,8 @@ const stemsOf = (name: string): string[] =>
   Array.from(/\d*$/.exec(name)![0], (_, at) => name.slice(0, -1 - at));
 
 export class Namespace {
+  /** A phrase for each name that got a suffix, such as `db1 to db1-b`. */
+  readonly renamed: string[] = [];
   readonly #names = new Set<string>();
   readonly #stems = new Set<string>();
   readonly #clashes = new Map<string, number>();
@@ -52,6 +54,7 @@ export class Namespace {
       this.#clashes.set(wanted, (this.#clashes.get(wanted) ?? 0) + 1);
       name = `${wanted}-${lettersOf(this.#clashes.get(wanted)!)}`;
     }
+    if (name !== wanted) this.renamed.push(`${wanted} to ${name}`);
     this.#names.add(name);
     return name;
   }

@@ -1,7 +1,7 @@
 /** Finds timeouts, retries and outages in the calls between services. */
 import { formatPercent, mean, percentile, pluralize, standardDeviation, sum } from "../../base/index.ts";
 import { formatMeasured } from "./distribution.ts";
-import { callsOf, type Endpoint, type Request } from "./requests.ts";
+import { callsOf, rootOf, type Endpoint, type Request } from "./requests.ts";
 import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
 
 export const callTimeOf = ({ sentUs, receivedUs }: Request): number => receivedUs - sentUs;
@@ -108,9 +108,15 @@ export function markOutages(requests: readonly Request[]): number {
     [burst.toUs, burst.to] = [Math.max(burst.toUs, toUs), to];
     if (first.outcome === "timeout") burst.kind = "timeout";
   }
-  const counts = bursts.map(({ from, to }) => [to - from + 1, failures[to]! - failures[from]! + 1] as const);
-  const otherFailures = failures.length - sum(counts.map(([failed]) => failed));
-  const others = sorted.length - sum(counts.map(([, all]) => all));
+  // The attempts for one bad input all fail, so only the first failure in a trace is independent evidence.
+  const failedTraces = new Set<Request>();
+  const tracesBefore = [0, ...failures.map((at) => failedTraces.add(rootOf(sorted[at]!)).size)];
+  const counts = bursts.map(({ from, to }) => {
+    const failed = tracesBefore[to + 1]! - tracesBefore[from]!;
+    return [failed, failed + failures[to]! - failures[from]! - (to - from)] as const;
+  });
+  const otherFailures = failedTraces.size - sum(counts.map(([failed]) => failed));
+  const others = sorted.length - failures.length + failedTraces.size - sum(counts.map(([, all]) => all));
   if (otherFailures >= STEADY_FAILURES * others) return 0;
   const rate = Math.max(0, otherFailures) / others;
   const outages = bursts.filter(
@@ -457,6 +463,7 @@ function retryOf(
   const retry: Findings = new Map([["maxAttempts", maxAttempts]]);
   if (most === 1) return retry;
   for (const [key, finding] of backoffOf(chains)) retry.set(key, finding);
+  if (most === 2 && maxAttempts.basis === "measured") retry.delete("multiplier");
   if (retried.size === 1) {
     const outcome = retried.has("timeout") ? "timeout" : "error";
     if (failed.length > exhausted.length)
@@ -579,6 +586,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
       {
         value: hasJitter ? `${formatPercent(lowest)}..100%` : "100%",
         basis: first!.length < MIN_BACKOFFS ? "assumed" : "measured",
+        ...(!hasJitter && { detail: "no jitter, so each wait is the whole backoff" }),
       },
     ],
     ["multiplier", { value: multiplier, basis: growth === undefined ? "assumed" : "measured" }],

@@ -725,7 +725,8 @@ function findPoolBeforeSpans(
   if (shares.length > 1 && crossings < Math.max(MIN_HANDOFFS, expected / 2)) return undefined;
   // By chance, a call starts that soon after an end about as often as the window fits between two ends.
   const chance = (size * (HANDOFF_US + 2 * toleranceUs)) / typicalUs;
-  if (handoffs < Math.max(0.15, 4 * chance) * filled) return undefined;
+  // The threshold is the probability of an end within the window if calls ended four times as often.
+  if (handoffs < Math.max(0.15, 1 - Math.exp(-4 * chance)) * filled) return undefined;
   for (const call of delayed) waits.delayed.add(call);
   return { atLeast: size, isExact: true };
 }

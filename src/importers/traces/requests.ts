@@ -91,6 +91,12 @@ export function callsOf(requests: readonly Request[]): Request[] {
   return all;
 }
 
+/** Returns the first request of a trace. */
+export function rootOf(request: Request): Request {
+  while (request.caller !== undefined) request = request.caller;
+  return request;
+}
+
 /** Returns a service's name without the address that keeps unnamed systems apart. */
 export const labelOf = ({ name }: Service): string => name.split("\n")[0]!;
 

@@ -8,7 +8,9 @@ import { describeBasis, type Finding, type Findings } from "./setting.ts";
 const HEADER = `# Imported from traces. A comment gives the basis of each setting, and of all numbers in it:
 #   measured     the traces show it, or a manifest or you stated it
 #   lower bound  the true value is at least this
-#   assumed      the traces do not show it`;
+#   assumed      the traces do not show it
+# Unless a sampling rate is stated, the traces are taken to have every request. If some are missing, the load is higher,
+# and service times can include waits.`;
 
 /** A list goes on several lines if it is longer than this. */
 const MAX_INLINE_LENGTH = 70;

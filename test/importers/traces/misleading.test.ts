@@ -969,3 +969,81 @@ it("finds a pool whose connection a transaction holds between two calls", async 
   ]);
   expect(capacityOf(scenario) / 20).toBeCloseTo(1, 1);
 });
+
+it("finds a pool on a busy host, which often passes a connection on late", async () => {
+  const acquire = slots(3);
+  const { text } = await importedSpans(
+    traces(2_000, 40, (t, _, random) => {
+      const [lag, work] = [random() < 0.25 ? 3 + 5 * random() : 0, 0.6 * workOf(random)];
+      const start = Math.floor(acquire(t - 15 * Math.log(random()), lag + work) + lag) - 0.137;
+      const query = db(start, start + work, {
+        service: "web",
+        kind: "client",
+        attributes: { "db.system": "db" },
+      });
+      return web(Math.floor(t) - 0.137, start + work + 1, [query]);
+    }),
+  );
+  expect(text).toMatch(/pools:\n +db: 3 # measured/);
+});
+
+describe("load", () => {
+  it("does not measure the rate of a ramp, and gives its range", async () => {
+    // The rate rises from 10/s to 30/s in 100 s.
+    const timeOf = (ms: number): number => 1_000 * (Math.sqrt(2_500 + ms / 5) - 50);
+    const { text, notes } = await importedSpans(traces(2_000, 20, (t) => db(timeOf(t), timeOf(t) + 10)));
+    const [, low, high] = /rate: .* # assumed: .* varies from (\d+)\/s to (\d+)\/s/.exec(text)!;
+    expect([Math.abs(Number(low) - 12.5) < 2, Math.abs(Number(high) - 27.5) < 3]).toEqual([true, true]);
+    expect(notes).toContain("their rate changes");
+  });
+
+  it.each([
+    { later: 0.2, basis: "measured" },
+    { later: 0.6, basis: "assumed" },
+  ])("marks a mix that goes from 0.2 to $later as $basis", async ({ later, basis }) => {
+    const { text } = await importedSpans(
+      traces(2_000, 20, (t, at, random) =>
+        db(t, t + 10, { name: random() < (at < 1_500 ? 0.2 : later) ? "put" : "get" }),
+      ),
+    );
+    expect(text).toMatch(new RegExp(`rate: .* # measured.*\\n +mix: .* # ${basis}`));
+  });
+
+  it.each([1, 2, 3])("recognizes a closed loop of %i users who are often idle", async (count) => {
+    const users = Array.from({ length: count }, (_, at) => 10 * at);
+    const { notes } = await importedSpans(
+      traces(2_000, 1, (_, __, random) => {
+        const [t, work] = [Math.min(...users), workOf(random)];
+        users[users.indexOf(t)] = t + work - 200 * Math.log(random());
+        return db(t, t + work);
+      }),
+    );
+    expect(notes).toMatch(new RegExp(`from ${count} users? in a closed loop`));
+  });
+
+  it.each([1, 10, 36])(
+    "takes Poisson arrivals at %i/s for neither a closed loop nor a ramp",
+    async (rate) => {
+      expect((await importedSpans(fifo(2_000, rate))).notes).toBe("");
+    },
+  );
+});
+
+it("takes inputs that fail in every attempt for a steady error rate, not for an outage", async () => {
+  const { notes, text } = await importedSpans(
+    traces(3_000, 20, (t, _, random) => {
+      const isBad = random() < 0.05;
+      const attempts = Array.from({ length: isBad ? 4 : 1 }, (__, at) =>
+        call("web", db(t + 2 + 15 * at, t + 10 + 15 * at, isBad ? { error: "" } : {})),
+      );
+      return web(t, attempts.at(-1)!.to + 1, attempts, isBad ? { error: "" } : {});
+    }),
+  );
+  expect(notes).not.toContain("outage of");
+  expect(text).toContain("maxAttempts: 4 # measured");
+});
+
+it("says which services it renames", async () => {
+  const { notes } = await importedSpans(traces(50, 5, (t) => around(db(t, t + 10, { service: "web1" }))));
+  expect(notes).toContain("Renamed web1 to web1-b");
+});

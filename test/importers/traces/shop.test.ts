@@ -101,7 +101,7 @@ it("reports no effect for assumptions that leave the runs unchanged", async () =
   expect(effects.get("clients.users.policy")).toContain("the recovery threshold goes from");
   expect(effects.get("services.payment.concurrency")).toBe("none");
   expect(effects.get("services.gateway.policies.payment.retry.maxAttempts")).toBe("none");
-  expect(predictions).toContainEqual(expect.stringMatching(/^The recorded load of 14\/s is above/));
+  expect(predictions).toContainEqual(expect.stringMatching(/^The scenario's load of 14\/s is above/));
 }, 300_000);
 
 describe("without the incident", async () => {

@@ -11,7 +11,7 @@ import { settingsOption } from "../../options/settings.ts";
 import { rejectExisting, writeNew } from "../../output/new-file.ts";
 import { printLine } from "../../output/print.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
-import { importSystem, type TraceFlags } from "./traces.ts";
+import { importSystem, type ImportedText, type TraceFlags } from "./traces.ts";
 
 interface Options extends ImportOptions, TraceFlags {
   readonly into?: string;
@@ -71,16 +71,18 @@ async function importFiles(files: readonly string[], options: Options, command: 
   if (errors.length > 0) throw new InvalidInputError(errors);
   rejectExisting(out);
   await preloadPipes([...files, ...(into === undefined ? [] : [into])]);
-  const text = await (into === undefined
+  const imported = await (into === undefined
     ? importSystem(files, options)
     : importInto(files[0]!, into, options));
-  if (text === undefined) {
+  if (imported === undefined) {
     printLine(`Stopped (${STOP_REASON_TEXT.interrupted}). No file was written.`, true);
     return EXIT.unknown;
   }
-  writeNew(out, text);
+  writeNew(out, imported.text);
   if (out !== undefined) printLine(`Wrote ${out}.`, false);
-  return EXIT.valid;
+  if (imported.isUnranked !== true) return EXIT.valid;
+  printLine(`Stopped (${STOP_REASON_TEXT.interrupted}). The assumptions are not ranked.`, true);
+  return EXIT.unknown;
 }
 
 /** Returns the new scenario, or undefined if the user cancels. */
@@ -88,10 +90,10 @@ async function importInto(
   file: string,
   into: string,
   { out, as, start, speedup, rename, select, multiply }: Options,
-): Promise<string | undefined> {
+): Promise<ImportedText | undefined> {
   const options = { as, start, speedup, rename, select, multiply };
   const imported = await withTaskThread((runTask) => runTask("import", { file, into, out, options }));
   if (imported?.ok === false) throw new InvalidInputError(imported.error);
   for (const line of imported?.value.lines ?? []) printLine(line, out === undefined);
-  return imported?.value.text;
+  return imported?.value;
 }

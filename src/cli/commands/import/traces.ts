@@ -42,16 +42,26 @@ export interface TraceFlags extends ExecutorFlags {
   readonly input: boolean;
 }
 
+export interface ImportedText {
+  readonly text: string;
+  /** Set if the user stopped the ranking. */
+  readonly isUnranked?: true;
+}
+
 const MAX_QUESTIONS = 8;
 const MAX_ROWS = 30;
 const PROGRESS_REFRESH_MS = 500;
 
 /**
- * Returns the text of the scenario, or undefined if the user cancels.
+ * Returns the text of the scenario, or undefined if the user cancels before the ranking. If the user stops the ranking,
+ * the scenario has the answers so far, and its assumptions are not ranked.
  *
  * @throws InvalidInputError if no span is usable, or if a manifest or a `--set` is invalid.
  */
-export async function importSystem(files: readonly string[], flags: TraceFlags): Promise<string | undefined> {
+export async function importSystem(
+  files: readonly string[],
+  flags: TraceFlags,
+): Promise<ImportedText | undefined> {
   const print = (...lines: readonly string[]): void => printLine(lines.join("\n"), flags.out === undefined);
   let system = await read(files, flags.samplingRate);
   if (system === undefined) return undefined;
@@ -61,20 +71,20 @@ export async function importSystem(files: readonly string[], flags: TraceFlags):
   let fit = await compare(system, flags);
   if (fit === undefined) return undefined;
   print(...fit.lines);
-  if (!flags.rank) return formatScenario(system, undefined, fit.caution);
+  if (!flags.rank) return { text: formatScenario(system, undefined, fit.caution) };
   print("", "Ranking the assumptions, which can take minutes. --no-rank skips this.");
   let ranking = await rank(system, flags);
-  const answered = ranking && (flags.input && process.stdin.isTTY ? await ask(system, ranking) : system);
+  const answered = ranking && flags.input && process.stdin.isTTY ? await ask(system, ranking) : system;
   if (answered === undefined) return undefined;
   if (answered !== system) {
-    fit = await compare(answered, flags);
-    if (fit === undefined) return undefined;
-    print(...fit.lines);
-    ranking = await rank(answered, flags);
+    const refit = await compare(answered, flags);
+    print(...(refit?.lines ?? []));
+    [fit, ranking] = [refit ?? fit, refit && (await rank(answered, flags))];
   }
-  if (ranking === undefined) return undefined;
+  if (ranking === undefined)
+    return { text: formatScenario(answered, undefined, fit.caution), isUnranked: true };
   print(...formatRanking(answered, ranking, flags.out ?? "FILE", fit.caution));
-  return formatScenario(answered, ranking.effects, fit.caution);
+  return { text: formatScenario(answered, ranking.effects, fit.caution) };
 }
 
 function valueOf<T>(result: Result<T, readonly InputError[]>): T {
