@@ -132,20 +132,53 @@ run: { until: 4s }`,
     expect(stuck).toContain("Autoscaling does not help api");
   });
 
-  it.each([false, true])(
-    "says that a limit can be that of a cold start, unless the cache is warm (%s)",
-    async (warm) => {
+  describe("with a cache that starts cold", () => {
+    const planOf = (cache: string, clients: string): Promise<string> =>
+      textOf(
+        "capacity",
+        `services:
+  cache: { program: cache, calls: db, policy: { timeout: 1min }, ${cache} }
+  db: { concurrency: 1, serviceTime: 100ms }
+clients: { users: { calls: cache, rate: 20/s, ${clients}, policy: { timeout: 1min } } }
+network: { latency: 0ms }
+run: { until: 2s }`,
+      );
+
+    it("finds the limit of the steady state", async () => {
+      const text = await planOf("capacity: 800", "keys: 1000, mix: { read: 1 }");
+      // The cache holds 80% of the equally popular keys, so the 10 req/s of the database serve 10 / (1 − 0.8).
+      expectToContain(text, /db saturates at (\S+) to (\S+) req/, 50);
+      expect(text).toContain("The runs set `warm: true` for cache");
+    });
+
+    it("gives a lower bound if it cannot start warm", async () => {
+      // Only keys that have been written can be cached, and the store starts empty.
       const text = await textOf(
         "capacity",
         `services:
-  cache: { program: cache, calls: db, warm: ${warm} }
-  db: { concurrency: 1, serviceTime: 100ms }
-clients: { users: { calls: cache, rate: 5/s, keys: 100, mix: { read: 9, write: 1 }, policy: { timeout: 1s } } }
+  cache: { program: cache, calls: api, negativeTtl: 0s, policy: { timeout: 1min } }
+  api: { concurrency: 1, serviceTime: 100ms, calls: db }
+  db: { program: single-node }
+clients: { users: { calls: cache, rate: 5/s, keys: 100, mix: { read: 9, write: 1 }, policy: { timeout: 1min } } }
 run: { until: 2s }`,
       );
-      expect(text.includes("limits of a cold start")).toBe(!warm);
-    },
-  );
+      expect(text).toMatch(/api saturates at \S+ req\/s or more/);
+      expect(text).toContain('Longer runs can give higher limits: "cache" is still filling');
+    });
+
+    it.each([
+      ["capacity: 50000", "keys: 50000, mix: { read: 9, write: 1 }", "is still losing entries"],
+      [
+        "capacity: 5000",
+        "keys: 50000, keyDistribution: zipf(1), mix: { read: 1 }",
+        "has not yet replaced its initial entries",
+      ],
+    ])("gives an upper bound if the runs are too short for it (%s, %s)", async (cache, clients, reason) => {
+      const text = await planOf(cache, clients);
+      expect(text).toMatch(/db saturates at \S+ req\/s or less/);
+      expect(text).toContain(`Longer runs can give lower limits: the warm cache "cache" ${reason}`);
+    });
+  });
 
   it("finds the limit of a caller's quota that outlasts the runs", async () => {
     const text = await textOf(

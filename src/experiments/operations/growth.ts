@@ -8,6 +8,7 @@ import {
   createRun,
   drainingBurst,
   estimateCapacity,
+  fillingCache,
   formatPath,
   growingBacklog,
   growingInFlight,
@@ -31,7 +32,7 @@ import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { outcomesByOperation, type OperationOutcomes } from "../operation-outcomes.ts";
 import { proportionInterval } from "../statistics/confidence-intervals.ts";
-import { failingSystemsOf, leakingSystemsOf } from "../study/short-run.ts";
+import { describeDrainingCache, failingSystemsOf, leakingSystemsOf } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { isShedding, sustainedLoad } from "../threshold/capacity-search.ts";
 import { measuring, parseLoaded, refusal, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
@@ -45,7 +46,7 @@ export type GrowthOutput = GrowthPlan | LoadLimits;
 type Bounds = NonNullable<ResourceEstimate["utilization"]>;
 
 export interface GrowthPlan {
-  /** The settings that remove the faults and hold the autoscaled services at their maximum. */
+  /** The settings that remove the faults, warm the caches and hold the autoscaled services at their maximum. */
   readonly common: SweepSet;
   /** The settings of a run at today's load. */
   readonly today: SweepSet;
@@ -56,8 +57,8 @@ export interface GrowthPlan {
   readonly hasVaryingLoad: boolean;
   /** Whether `rate` is the sum of peaks that may occur at different times. */
   readonly addsPeaks: boolean;
-  /** The caches that are empty at the start of a run. */
-  readonly coldCaches: readonly string[];
+  /** The caches that start warm in the runs, but not in the scenario. */
+  readonly warmedCaches: readonly string[];
   /** In the order in which they saturate. Those without a known limit come first. */
   readonly resources: readonly ResourceLimit[];
   /** An autoscaler is ineffective if its service saturates before its metric exceeds the target. */
@@ -98,8 +99,16 @@ export interface LoadLimits {
   readonly groups: readonly Pick<GroupSlo, "name" | "target" | "latencyUs" | "isConfigured">[];
   /** Why the run at today's load can look better than a long one, if it is not saturated. */
   readonly unsteady: string | undefined;
+  /** Set if a cache has not reached its steady state in the heaviest run that is not saturated. */
+  readonly cacheDrift: CacheDrift | undefined;
   /** The limit of a run that ended the search. */
   readonly exceededLimit: string | undefined;
+}
+
+interface CacheDrift {
+  /** What the simulated limits are to those of the steady state. */
+  readonly bound: "lower" | "upper";
+  readonly reason: string;
 }
 
 /** The range of factors that is searched. */
@@ -182,6 +191,36 @@ function durationUs({ untilUs }: Scenario, perSecond: number, stretch = 1): numb
   );
 }
 
+function cachesOf({ document }: Scenario) {
+  return systemsOf(document).flatMap(({ name = "", optionsAt, program, settings }) => {
+    const initialEntries = program.forwarding?.initialEntries?.(settings.options);
+    return initialEntries === undefined
+      ? []
+      : { name, owner: settings.shardOf ?? name, optionsAt, initialEntries };
+  });
+}
+
+/**
+ * Describes a cache whose hit ratio in a finished run is not yet that of its steady state. A warm cache starts with
+ * the most popular keys, which is the best case until invalidations and evictions have replaced them.
+ */
+function findCacheDrift(scenario: Scenario, run: Run, { metrics }: RunResult): CacheDrift | undefined {
+  const isSkewed = groupsOf(scenario).some(
+    ({ workload }) => ((workload as Load).keyDistribution ?? { kind: "uniform" }).kind !== "uniform",
+  );
+  const preloaded = cachesOf(scenario).find(({ name, initialEntries }) => {
+    const evictions = metrics[`cache-evictions of ${name}`] ?? 0;
+    return isSkewed && evictions > 0 && evictions < initialEntries;
+  });
+  const falling =
+    describeDrainingCache(scenario, run) ??
+    (preloaded &&
+      `the warm cache "${preloaded.owner}" has not yet replaced its initial entries, so its hit ratio will fall`);
+  if (falling !== undefined) return { bound: "upper", reason: falling };
+  const filling = fillingCache(run.cluster);
+  return filling === undefined ? undefined : { bound: "lower", reason: filling };
+}
+
 interface Autoscale {
   readonly metric?: string;
   readonly target: number;
@@ -213,7 +252,12 @@ function planGrowth(
   });
   // A leak kills replicas at any load, so a run would show only the load at which that happens before its end.
   const leaking = leakingSystemsOf(scenario);
-  const faultFree = [
+  const cold = cachesOf(scenario).filter(({ initialEntries }) => initialEntries === 0);
+  const steady = [
+    ...Array.from(
+      new Set(cold.map(({ optionsAt }) => formatPath([...optionsAt, "warm"]))),
+      (path) => [path, "true"] as const,
+    ),
     ...removalOf(faultCandidates(scenario, seed)),
     ...withoutTimedRules(scenario),
     ...leaking.map(
@@ -222,7 +266,7 @@ function planGrowth(
   ];
   const scaled = autoscaled.filter(({ isEffective }) => isEffective);
   const common: SweepSet = [
-    ...faultFree,
+    ...steady,
     ...scaled.flatMap(({ path, maxReplicas }) =>
       ["replicas", "maxReplicas", "autoscale.minReplicas"].map(
         (key) => [`${path}.${key}`, String(maxReplicas)] as const,
@@ -235,7 +279,7 @@ function planGrowth(
   const untilUs = durationUs(scenario, configured || MIN_REQUESTS / (scenario.untilUs / 1e6));
   const load = loadSettings(scenario, 1, untilUs);
   const metrics = ["request-rate", "offered-load", ...scaled.flatMap(({ reading }) => reading?.[0] ?? [])];
-  const initial = parseVariant(source, [...faultFree, ...load, ...measuring([])]);
+  const initial = parseVariant(source, [...steady, ...load, ...measuring([])]);
   const full = parseVariant(source, [...common, ...load, ...measuring(metrics)]);
   if (!initial.ok) return initial;
   if (!full.ok) return full;
@@ -273,9 +317,7 @@ function planGrowth(
     hasClosedLoop,
     hasVaryingLoad: groups.some(({ isVarying }) => isVarying),
     addsPeaks: groups.filter(({ isVarying }) => isVarying).length > 1,
-    coldCaches: systemsOf(scenario.document).flatMap(({ name = "", program, settings }) =>
-      program.forwarding?.initialEntries?.(settings.options) === 0 ? name : [],
-    ),
+    warmedCaches: Array.from(new Set(cold.map(({ owner }) => owner))),
     resources,
     autoscalers: autoscaled.map(({ name, maxReplicas, isEffective }) => ({ name, maxReplicas, isEffective })),
     removed: [
@@ -348,6 +390,7 @@ interface Probe {
   readonly isFallingBehind: boolean;
   readonly hasLargeBacklog: boolean;
   readonly unsteady: string | undefined;
+  readonly cacheDrift: CacheDrift | undefined;
 }
 
 /** Bisects the load for one seed. */
@@ -445,6 +488,7 @@ class LoadSearch {
         ({ name, target, latencyUs, isConfigured }) => ({ name, target, latencyUs, isConfigured }),
       ),
       unsteady: saturation.high > 1 ? today?.unsteady : undefined,
+      cacheDrift: (this.#probes.get(saturation.low) ?? light).cacheDrift,
       exceededLimit: this.#exceededLimit,
     });
   }
@@ -510,6 +554,7 @@ class LoadSearch {
         undefined,
       hasLargeBacklog: largeBacklog(run.cluster) !== undefined,
       unsteady: factor === 1 ? whyUnsteady(scenario!, run) : undefined,
+      cacheDrift: findCacheDrift(scenario!, run, result),
       slos: measureSlos(run.cluster, [atUs / 2, atUs]),
     };
     this.#probes.set(factor, probe);
@@ -534,6 +579,7 @@ class LoadSearch {
         ),
       ),
       this.#endpoints.flatMap((scope) => endpointMetricsOf(scope, untilUs)),
+      cachesOf(this.#scenario).map(({ name }) => `cache-evictions of ${name}`),
     );
     const parsed = parseVariant(this.#source, [...set, ...measuring(metrics).slice(1)]);
     if (parsed.ok) return { run: runToEnd(parsed.value, this.#seed, untilUs), set, scenario: parsed.value };

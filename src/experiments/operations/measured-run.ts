@@ -22,6 +22,7 @@ export interface Load {
   readonly from?: number;
   readonly until?: number;
   readonly maxOperations?: number;
+  readonly keyDistribution?: { readonly kind: string };
   readonly endpointMix?: readonly { readonly endpoint?: string; readonly weight: number }[];
 }
 

@@ -265,10 +265,11 @@ export function describeRamp({ document }: Scenario, untilUs: number): string | 
 }
 
 /** Describes an unfinished load ramp, or a warm cache that is still losing entries to invalidations. */
-function describeRisingLoad(scenario: Scenario, { cluster }: Run): string | undefined {
-  const { document } = scenario;
-  const ramp = describeRamp(scenario, cluster.spec.untilUs);
-  if (ramp !== undefined) return ramp;
+function describeRisingLoad(scenario: Scenario, run: Run): string | undefined {
+  return describeRamp(scenario, run.cluster.spec.untilUs) ?? describeDrainingCache(scenario, run);
+}
+
+export function describeDrainingCache({ document }: Scenario, { cluster }: Run): string | undefined {
   const warm = systemsOf(document).filter(
     ({ program, settings }) => (program.forwarding?.initialEntries?.(settings.options) ?? 0) > 0,
   );

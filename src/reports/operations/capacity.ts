@@ -88,8 +88,8 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
   const saturation = unreached
     ? { low: unreached.limit![0], high: unreached.limit![1], run: today }
     : simulated;
-  const reasons = searches.flatMap(({ unsteady }) => unsteady ?? []);
-  const unsteady = 2 * reasons.length > searches.length ? reasons[0] : undefined;
+  const drift = ofMajority(searches.map(({ cacheDrift }) => cacheDrift));
+  const unsteady = drift?.bound === "upper" ? drift.reason : ofMajority(searches.map((one) => one.unsteady));
   const limits = searches.map((one) => ({
     ...one,
     ...(unreached && { saturation }),
@@ -105,9 +105,15 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
   return [
     "## Summary",
     [
-      describeSaturation(projection, saturation, unreached?.system ?? bottleneck),
+      describeSaturation(
+        projection,
+        saturation,
+        unreached?.system ?? bottleneck,
+        unreached ? undefined : drift?.bound,
+      ),
       describeSlo(projection, limits),
       ...(unsteady === undefined ? [] : [escape(`Longer runs can give lower limits: ${unsteady}.`)]),
+      ...(drift?.bound === "lower" ? [escape(`Longer runs can give higher limits: ${drift.reason}.`)] : []),
       ...(plan.removed.length === 0
         ? []
         : [
@@ -118,7 +124,9 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
     ].join(" "),
     ...describedDesign(context, "This plan describes"),
     ...(unreached === undefined
-      ? compareWithEstimate(projection, saturation, bottleneck)
+      ? drift === undefined
+        ? compareWithEstimate(projection, saturation, bottleneck)
+        : []
       : [
           `The load at saturation is the estimated limit of ${escape(nameOf(unreached))}. The simulation does not confirm it: its runs sustain ${doc.link(formatLoad(simulated.low, simulated.low, plan), simulated.run)}. They may be too short to show a slow overload, so plan with the estimate unless longer runs sustain that load too.`,
         ]),
@@ -148,6 +156,12 @@ function parseGrowth(text: string): Result<Growth, string> {
   return Number(percent) > -100
     ? ok({ rate: Number(percent) / 100, period })
     : err("a growth rate must be above -100%");
+}
+
+/** Returns the first finding, if most seeds have one. */
+function ofMajority<T>(findings: readonly (T | undefined)[]): T | undefined {
+  const found = findings.filter((one) => one !== undefined);
+  return 2 * found.length > findings.length ? found[0] : undefined;
 }
 
 /** Returns bounds that cover those of all seeds, and the run with the lowest load that failed. */
@@ -191,6 +205,7 @@ function describeSaturation(
   projection: Projection,
   saturation: LoadBounds,
   bottleneck: string | undefined,
+  bound: "lower" | "upper" | undefined,
 ): string {
   const { doc, plan, growth, today } = projection;
   const { low, high, run } = saturation;
@@ -205,11 +220,8 @@ function describeSaturation(
         : `, which it reaches ${formatWhen(low, low, growth)}`;
     return `${opening} **no limit was found** up to a load of ${doc.link(formatLoad(low, low, plan), run)}${when}.`;
   }
-  const cold =
-    plan.coldCaches.length === 0
-      ? ""
-      : ` Every run starts with nothing in ${escape(formatList(plan.coldCaches.map((name) => `"${name}"`)))}, so these can be the limits of a cold start. To plan for a running system, set \`warm: true\`.`;
-  return `${opening} **${escape(bottleneck ?? "the system")} saturates ${doc.link(formatLimit(projection, saturation), run)}**.${cold}`;
+  const bounds = { low: bound === "upper" ? 0 : low, high: bound === "lower" ? Infinity : high, run };
+  return `${opening} **${escape(bottleneck ?? "the system")} saturates ${doc.link(formatLimit(projection, bounds), run)}**.`;
 }
 
 function describeSlo(projection: Projection, searches: readonly LoadLimits[]): string {
@@ -256,7 +268,7 @@ function compareWithEstimate(
   const estimate = `${escape(nameOf(first))} at ${doc.link(formatLoad(from, to, plan), today)}`;
   if (from > TOLERANCE * high)
     return [
-      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load, bandwidth and the limits in call policies"}${plan.coldCaches.length === 0 ? ", so the table is too optimistic" : ", as well as the filling of caches"}.`,
+      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load, bandwidth and the limits in call policies"}, so the table is too optimistic.`,
     ];
   if (TOLERANCE * to < low)
     return [`The simulation sustains more than the first estimated limit, ${estimate}.`];
@@ -331,6 +343,8 @@ function assumptions({ plan, growth }: Projection): string[] {
   return [
     `All client groups grow by the same factor${growth ? ", compounded" : ""}. The request mix and the cost of a request stay the same.`,
     "There are no faults, including load spikes under `faults`. A system can fail to recover from a fault well below these limits; `lightcone threshold` finds that load.",
+    plan.warmedCaches.length > 0 &&
+      `The runs set \`warm: true\` for ${escape(formatList(plan.warmedCaches))}, to plan for a running system. With an empty cache, as after a restart, the limits can be much lower.`,
     plan.hasVaryingLoad &&
       "The scenario's load varies. Today's load is the peak of every client group, sustained and at the same time.",
     `Simulated limits are ranges over ${SEEDS} seeds. The system is saturated if a backlog keeps growing, if a quota is running out, if 5% more of the requests for one operation fail or are degraded, or if 2% of all work is skipped.`,
