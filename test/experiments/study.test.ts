@@ -121,6 +121,39 @@ describe("requirements", () => {
       "with: { services.t: { serviceTime: 1h }, services.s.calls: [{ to: t, probability: 0.0001% }], services.s.policy: {} }, require: metric(latency mean) < 50ms",
       /only 1 of 1,000,000 requests/,
     ],
+    ...[
+      "metric(requests-failed) == 0",
+      "metric(requests-rejected of s) < 5",
+      "metric(operations-fail) + metric(operations-info) == 0",
+      "metric(queue-length max) < 5",
+      "check(no-deadlock) == valid",
+    ].map((requirement): [string, string, RegExp] => [
+      `there is no load for ${requirement}`,
+      `with: { clients.users.rate: 0/s }, require: ${requirement}`,
+      /no run has a request that .* applies to/,
+    ]),
+    [
+      "the named system receives no request",
+      "with: { services.t: {}, clients.idle: { calls: t, rate: 0/s } }, require: metric(requests-failed of t) == 0",
+      /no run has a request that requests-failed of t applies to/,
+    ],
+    [
+      "the named endpoint receives no request",
+      "with: { services.s: { endpoints: { a: {}, b: {} } }, clients.users: { calls: s.a, rate: 10/s } }, require: metric(server-errors of s endpoint b) == 0",
+      /no run has a request that server-errors of s endpoint b applies to/,
+    ],
+    [
+      "the clients send no request of the counted kind",
+      "require: metric(writes-fail) == 0",
+      /no run has a request that writes-fail applies to/,
+    ],
+    ...["availability to 10s) == 100%", "availability to 10s) >= 100%", "error-rate to 10s) == 0"].map(
+      (rest): [string, string, RegExp] => [
+        `metric(${rest} has too few requests`,
+        `with: { clients.users.rate: 1/s }, require: metric(${rest}`,
+        /needs 100\b/,
+      ],
+    ),
     ["a fraction of calls has too few of them", "require: metric(call-error-rate) < 0.01%", /needs 29956/],
     [
       "a percentile at a server has too few requests",
@@ -187,6 +220,17 @@ describe("requirements", () => {
     const result = await run(`\n  seeds: 3\n  scenarios: { one: { ${scenario} } }`);
     expect(result.verdict).toBe("unknown");
     expect(result.risks[0]!.text).toMatch(reason);
+  });
+
+  it("that allow no failure are met by enough requests", async () => {
+    const result = await run(`
+  seeds: 3
+  require:
+    - metric(requests-failed of s) == 0
+    - metric(reads-fail from 2s to 4s) == 0
+    - metric(availability) == 100%
+    - check(no-deadlock) == valid`);
+    expect(result.verdict).toBe("valid");
   });
 
   it("decide the verdict for the decision, the selected candidates, or any candidate", async () => {

@@ -288,6 +288,8 @@ function measure(
       : verdictOf(claim, result, report);
     return {
       ...(measured ?? { value: verdict === "unknown" ? null : Number(verdict === "valid") }),
+      // Unlike a program's invariants, whose names have a slash, checks examine the requests.
+      ...(checksReferencedBy([claim]).some((name) => !name.includes("/")) && { requests: invoke }),
       verdict,
       ...(verdict !== "valid" && { evidence }),
       ...(result.isUnconfirmed === true && { isUnconfirmed: true }),

@@ -68,7 +68,7 @@ interface Runs {
 const CLOSE_MARGIN = 0.1;
 /** Fewer runs agree too often by chance. */
 export const MIN_COMPARED_SEEDS = 3;
-/** The mean of fewer latencies often misses their skew, and then has too narrow an interval. */
+/** The mean of fewer latencies often misses their skew, and then has too narrow an interval. Nor do fewer requests show 0 or 100%. */
 const MIN_AVERAGED = 100;
 /** A difference within the noise counts as none only if it is less than this fraction of the value. */
 const EQUIVALENCE_MARGIN = 0.05;
@@ -239,7 +239,7 @@ function measureOutcome(criterion: Criterion, all: Runs, index: number, confiden
   return { ...measured, status, isClose: isNearLimit || observations[worst]!.verdict !== "valid" };
 }
 
-/** Describes why all runs together are too small a sample to confirm a limit on a statistic of the requests. */
+/** Describes why all runs together are too small a sample to confirm a requirement about requests. */
 function describeSmallSample(
   criterion: Criterion,
   { runs, longRuns }: Runs,
@@ -249,15 +249,16 @@ function describeSmallSample(
   // A long run starts as the normal run with the same seed does.
   const all = criterion.isLongTerm === true ? [...longRuns, ...runs.slice(longRuns.length)] : runs;
   return (criterion.parts ?? [criterion]).flatMap((part, at) => {
-    const { metric, limit = 0 } = part;
+    const { metric = "", limit = 0 } = part;
     const counts = all.flatMap(
       ({ observations }) => observations[index]!.partRequests?.[at] ?? observations[index]!.requests ?? [],
     );
-    if (metric === undefined || counts.length === 0) return [];
+    if (counts.length === 0) return [];
+    if (sum(counts) === 0) return `no run has a request that ${metric === "" ? "it" : metric} applies to`;
     const required =
       maxOf(part) === 1 && limit > 0 && limit < 1
         ? minSampleSize(Math.max(limit, 1 - limit), confidence)
-        : (tooFewFor(metric, confidence, 0)?.required ?? (limitsAverage(part) ? MIN_AVERAGED : 1));
+        : (tooFewFor(metric, confidence, 0)?.required ?? (isAverage(part) ? MIN_AVERAGED : 1));
     if (sum(counts) < required)
       return `all runs together have ${sum(counts)} requests, and this requirement needs ${required}`;
     // An outage that random failures cause affects all requests until a repair, so these are not independent.

@@ -397,7 +397,7 @@ export interface Measurement {
   readonly note?: string;
   /** A trend at the end of the run, because of which a longer run could give another value. */
   readonly transient?: string;
-  /** The number of requests that a statistic or a fraction of requests is computed from. */
+  /** The number of requests that a statistic, a fraction or a count of events is computed from. */
   readonly requests?: number;
 }
 
@@ -485,17 +485,28 @@ function findUnfinishedTotal(request: MetricRequest, value: number | null, run: 
 }
 
 /** For each kind of metric without a `coverage`, the metrics whose sum is the size of its sample. */
-const SAMPLE_SIZES: readonly (readonly [RegExp, readonly string[]])[] = [
+const SAMPLE_SIZES: readonly (readonly [RegExp, readonly string[], { fromUs: 0 }?])[] = [
   [/^server-(latency |error|degraded)/, ["server-requests"]],
   [/^call-(latency |error|degraded)/, ["calls"]],
   [/^(stale-reads|fresh-reads|staleness|resurrected-keys)/, ["reads-ok"]],
   [/^(degraded-rate|discarded-writes|lost-updates|lost-increments)$/, ["operations-ok"]],
+  [/^(requests-|unrouted-|acquire-|update-conflicts|connect-failures|late-responses)/, ["requests"]],
+  // Queued work can come from requests before the metric's time span.
+  [
+    /^(queue-\w+ max|messages?-|dead-letters|consumer-lag|updates-|compensations)/,
+    ["requests"],
+    { fromUs: 0 },
+  ],
+  ...["operations", "reads", "writes", "cas"].map(
+    (name) => [RegExp(`^${name}-(fail|info)`), [name]] as const,
+  ),
   [/^hit-ratio$/, ["cache-hits", "cache-misses"]],
 ];
 
 function sampleSizeOf(request: MetricRequest, run: RunView): number | undefined {
-  const [, names] = SAMPLE_SIZES.find(([pattern]) => pattern.test(request.name)) ?? [];
-  return names && sum(names.map((name) => computeMetric({ ...request, name }, run) ?? 0));
+  const [, names = [], span] = SAMPLE_SIZES.find(([pattern]) => pattern.test(request.name)) ?? [];
+  const counts = names.flatMap((name) => computeMetric({ ...request, ...span, name }, run) ?? []);
+  return counts.length === 0 ? undefined : sum(counts);
 }
 
 /**
