@@ -198,7 +198,7 @@ describe("requirements", () => {
     [
       "a fault uses the error budget without end",
       "with: { clients.users.policy.timeout: 1s }, faults: [{ at: 1s, every: 5s, crash: s1, for: 1s }], require: metric(error-budget) < 1%",
-      /repeats after the end/,
+      /repeats every 5s after the end/,
     ],
     ["a negated limit has too few requests", "require: not (metric(error-rate) > 0.01%)", /needs 29956/],
     [

@@ -37,9 +37,9 @@ import {
   describeRareDelay,
   describeRareFailures,
   describeStalledClients,
-  describeUnfinishedFault,
   isBilledByUse,
   repairTimeUs,
+  whyShortForBudget,
   whyShortForCost,
   whyShortForRequests,
 } from "./short-run.ts";
@@ -193,8 +193,14 @@ function measure(
     bounded: claims.flatMap(({ expression }) => boundedBelow(expression)),
     objectives,
   });
-  const measurementOf = (objective: Objective): Measurement =>
-    report.measurements![objectives.indexOf(objective)]!;
+  const measurementOf = (objective: Objective): Measurement => {
+    const measured = report.measurements![objectives.indexOf(objective)]!;
+    const { value, bounds } = measured;
+    const note = objective.request.name === "error-budget" ? whyShortForBudget(scenario, run) : undefined;
+    return note === undefined || value === null
+      ? measured
+      : { ...measured, bounds: [bounds?.[0] ?? value, Infinity], note };
+  };
   const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
   const cycle = isLong ? describeShortRun(scenario, untilUs) : undefined;
   const ofRequests = isLong
@@ -225,19 +231,6 @@ function measure(
       .find((text) => typeof text === "string");
     if (stalled !== undefined && result?.verdict === "valid")
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };
-    const fault = requests.some(({ name }) => name === "error-budget")
-      ? describeUnfinishedFault(scenario)
-      : undefined;
-    if (fault !== undefined && result?.verdict !== "invalid")
-      return {
-        value: null,
-        ...measured,
-        ...(typeof measured?.value === "number" && {
-          bounds: [measured.bounds?.[0] ?? measured.value, Infinity],
-          note: fault,
-        }),
-        ...(result && { verdict: "unknown", evidence: fault }),
-      };
     const short = requests.map(whyShort).find(Boolean);
     if (short !== undefined && result?.verdict !== "invalid")
       return {

@@ -14,6 +14,7 @@ import { meanUs, type Distribution } from "../../kernel/index.ts";
 import {
   clientGroupsOf,
   estimateCapacity,
+  measureSlos,
   peakRate,
   planFailures,
   sampledSystems,
@@ -41,7 +42,7 @@ export function whyShortForRequests(scenario: Scenario, run: Run): string | unde
   return (
     describeRisingLoad(scenario, run) ??
     unfinishedChange(run.cluster) ??
-    describeLateFault(scenario) ??
+    describeUnfinishedFault(scenario, "average") ??
     describeLongDelay(scenario) ??
     describeSlowLeak(scenario, run.cluster.spec.untilUs) ??
     describeColdQueue(scenario, run.cluster.spec.untilUs)
@@ -112,16 +113,45 @@ export function describeStalledClients(scenario: Scenario, of?: readonly string[
   })[0];
 }
 
-/** Describes a fault whose harm can continue after the end of a run. */
-export function describeUnfinishedFault({ document, untilUs }: Scenario): string | undefined {
+/** Describes why more of the error budget can be used after the end of a run, if it can. */
+export function whyShortForBudget(scenario: Scenario, { cluster }: Run): string | undefined {
+  const { untilUs } = scenario;
+  const isBurning = measureSlos(cluster, [0.9 * untilUs, untilUs]).some(
+    ({ target, undecided, completed: [before, end] }) => {
+      const bad = end!.bad - before!.bad + undecided;
+      return bad > (1 - target) * (bad + end!.good - before!.good);
+    },
+  );
+  return (
+    describeUnfinishedFault(scenario, "total") ??
+    (isBurning
+      ? "requests are still bad or unanswered at the end of the run, so more of the budget can be used"
+      : undefined)
+  );
+}
+
+/**
+ * Describes a fault that outlasts a run. It can add to a total. It changes an average only if the run covers too little
+ * of it: a late start, or few repetitions of an endless series. A fault without a duration counts only if it is late.
+ */
+function describeUnfinishedFault(
+  { document, untilUs }: Scenario,
+  kind: "total" | "average",
+): string | undefined {
   return document.faults.flatMap((fault) => {
+    const { disabled, every, until = Infinity } = fault;
     const atUs = meanUs(fault.at);
-    if (fault.disabled || atUs >= untilUs) return [];
-    if (fault.every !== undefined && (fault.until ?? Infinity) > untilUs)
-      return "a fault repeats after the end of the run";
-    const forUs = "for" in fault ? fault.for : undefined;
-    const isOpen = forUs === undefined ? atUs > LATE * untilUs : atUs + forUs > untilUs;
-    return isOpen
+    if (disabled || atUs >= untilUs) return [];
+    if (every !== undefined) {
+      const repeats = `a fault repeats every ${formatDuration(every)}`;
+      if (kind === "total") return until > untilUs ? `${repeats} after the end of the run` : [];
+      const neededUs = Math.max(atUs, every) / MAX_BIAS;
+      return until === Infinity && untilUs < neededUs
+        ? `${repeats} without end, so run.until must be at least ${formatDuration(Math.ceil(neededUs))}`
+        : [];
+    }
+    const endUs = atUs + (("for" in fault ? fault.for : undefined) ?? Infinity);
+    return endUs > untilUs && (atUs > LATE * untilUs || (kind === "total" && endUs < Infinity))
       ? `the fault at ${formatDuration(Math.round(atUs))} can do harm after the end of the run`
       : [];
   })[0];
@@ -225,24 +255,6 @@ function describeLongDelay({ document, untilUs }: Scenario): string | undefined 
       return `"${name}" delivers messages only after ${formatDuration(deliveryDelay)}`;
     return lease !== undefined && lastFaultUs + lease.ttl > untilUs
       ? `the lease of "${name}" lasts ${formatDuration(lease.ttl)}, so it can hide a fault until after the run`
-      : [];
-  })[0];
-}
-
-/** Describes a fault that continues after the run, but that the run covers too briefly to average over. */
-function describeLateFault({ document, untilUs }: Scenario): string | undefined {
-  return document.faults.flatMap((fault) => {
-    const atUs = meanUs(fault.at);
-    if (fault.disabled || atUs >= untilUs) return [];
-    if (fault.every !== undefined) {
-      const neededUs = Math.max(atUs, fault.every) / MAX_BIAS;
-      return fault.until === undefined && untilUs < neededUs
-        ? `a fault repeats every ${formatDuration(fault.every)} without end, so run.until must be at least ${formatDuration(Math.ceil(neededUs))}`
-        : [];
-    }
-    const isLasting = "crash" in fault && atUs + (fault.for ?? Infinity) > untilUs;
-    return isLasting && atUs > LATE * untilUs
-      ? `a crash at ${formatDuration(Math.round(atUs))} outlasts the run, most of which precedes it`
       : [];
   })[0];
 }

@@ -30,7 +30,7 @@ import { latencyBreakdownMetrics, outcomesOfRun } from "./operation-metrics.ts";
 import { NO_HISTORY } from "../evaluate/checks.ts";
 import { requiresHistory, type MetricRequest } from "./metric-request.ts";
 import { partOf, type Bounds, type RunView } from "./metric.ts";
-import { errorBudgetAt, groupsOf, measureSlos } from "./slo-metrics.ts";
+import { errorBudgetAt, groupsOf } from "./slo-metrics.ts";
 import { countOverdue, countStalled, exceedsUnserved } from "./overdue.ts";
 import { findMetric } from "./registry.ts";
 import { requestLog } from "./request-log.ts";
@@ -426,7 +426,10 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
     };
   const requests = coverage?.covered ?? sampleSizeOf(request, run);
   const transient = findTransient(request, objective, run);
-  const growth = (transient && findUnboundedGrowth(request, run)) ?? findUnfinishedTotal(request, value, run);
+  const growth =
+    request.name === "discarded-writes" && value === 0
+      ? describeStrandedUpdate(viewOf(request, run))
+      : transient && findUnboundedGrowth(request, run);
   // The backlog may be harmless, such as the abandoned requests at a paused replica, so it gives only a bound.
   if (growth && value !== null)
     return {
@@ -467,21 +470,6 @@ function withoutUnsent(request: MetricRequest, value: number, { requests }: Cove
     ((request.name === AVAILABILITY ? value : 1 - value) * (requests + unsent)) / requests,
   );
   return request.name === AVAILABILITY ? available : 1 - available;
-}
-
-/** Describes why a total can grow after the end of a run, if it can. */
-function findUnfinishedTotal(request: MetricRequest, value: number | null, run: RunView): string | undefined {
-  if (request.name === "discarded-writes" && value === 0) return describeStrandedUpdate(viewOf(request, run));
-  if (request.name !== ERROR_BUDGET) return undefined;
-  const isBurning = measureSlos(run.cluster, [0.9 * run.untilUs, run.untilUs]).some(
-    ({ target, undecided, completed: [before, end] }) => {
-      const bad = end!.bad - before!.bad + undecided;
-      return bad > (1 - target) * (bad + end!.good - before!.good);
-    },
-  );
-  return isBurning
-    ? "requests are still bad or unanswered at the end of the run, so more of the budget can be used"
-    : undefined;
 }
 
 /** For each kind of metric without a `coverage`, the metrics whose sum is the size of its sample. */
