@@ -71,6 +71,7 @@ export {
   isBooleanMetric,
   isCostMetric,
   isFractionMetric,
+  isPercentMetric,
   maxOfMetric,
   metricNameOf,
   unitOfMetric,

@@ -3,6 +3,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import { cellSettingsOf, planStudy } from "../../src/experiments/index.ts";
 import { simulate, study, type StudyOptions, type StudyResult } from "../../src/index.ts";
 import { describeScenario } from "../../src/reports/study/cell-text.ts";
+import { formatMetric } from "../../src/session/index.ts";
 
 const QUEUE = `
 services:
@@ -693,6 +694,19 @@ it.each([
   ["minimize: goodput\n  maximize: goodput", /both minimized and maximized/],
 ])("rejects %s", (section, error) => {
   expect(errorsOf(`\n  ${section}`)).toEqual([expect.stringMatching(error)]);
+});
+
+it("describes a repeating fault once, with its interval", () => {
+  const section = `
+  scenarios: { x: { faults: [{ at: 1s, every: 2s, until: 8s, crash: s1, for: 1s }], maximize: availability } }`;
+  const plan = planStudy({ file: "s.yaml", text: textOf(section), set: [] });
+  expect(plan.ok && describeScenario(plan.value.scenarios[0]!)).toBe(
+    "crash s1 for 1 s, every 2 s until 8 s. Each run lasts 10 s.",
+  );
+});
+
+it("prints an error budget as a percentage, which can exceed 100%", () => {
+  expect([0.22, 2.5].map((value) => formatMetric("error-budget", value))).toEqual(["22%", "250%"]);
 });
 
 it("accepts prices for systems that only some candidates have", () => {

@@ -379,6 +379,11 @@ run: { until: 30s }`,
     expect(changes).not.toContain("| Bounded queue");
   });
 
+  it("lists the restart of a system's only node once", async () => {
+    const text = await textOf("runbook", shop("{ at: 4s, pause: db1 }"));
+    expect(text.match(/^\| Restart db\w*/gm)).toEqual(["| Restart db"]);
+  });
+
   it("separates failures, tells them apart, and ranks the action that ends each", async () => {
     const text = await textOf(
       "runbook",

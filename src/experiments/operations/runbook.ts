@@ -1,5 +1,5 @@
 /** Runs each failure of a scenario on its own, and derives the ways to respond to it. */
-import { capitalize, formatDuration, ok } from "../../base/index.ts";
+import { capitalize, formatDuration, isDeepEqual, ok } from "../../base/index.ts";
 import { UNNAMED } from "../../runtime/index.ts";
 import {
   BURN_ALERTS,
@@ -357,11 +357,16 @@ function repairs(
     steps: steps.map((step) => [0, step]),
   });
   const systems = systemsOf(scenario.document);
-  const restart = (nodes: unknown): Action =>
-    action(`Restart ${[nodes].flat().join(", ")}`, `Down for ${formatDuration(RESTART_US)}`, {
-      crash: nodes,
+  const restart = (target: unknown): Action => {
+    const nodes = [target].flat().map(String).toSorted();
+    // Naming all replicas of a system by the system makes equal actions identical.
+    const whole = systems.find((system) => isDeepEqual(initialReplicasOf(system).toSorted(), nodes));
+    const crash = whole === undefined ? nodes : [whole.name ?? "all"];
+    return action(`Restart ${crash.join(", ")}`, `Down for ${formatDuration(RESTART_US)}`, {
+      crash: crash.length === 1 ? crash[0] : crash,
       for: formatDuration(RESTART_US),
     });
+  };
   const entries = new Set(
     enabledFaults(scenario).flatMap((one) => (one.atUs < atUs ? (one.entry ?? []) : [])),
   );

@@ -6,6 +6,7 @@ import {
   formatFaultLabel,
   formatInputError,
   formatList,
+  formatTime,
   isDeepEqual,
   ok,
   unknownName,
@@ -356,9 +357,7 @@ class Planner {
           {
             candidates: [candidate],
             set: environment.map(({ setting }) => setting),
-            faults: plannedFaults(scenario, "1").flatMap(({ disabled, text }) =>
-              disabled ? [] : formatFaultLabel(text),
-            ),
+            faults: describeFaults(scenario),
             untilUs: scenario.untilUs,
           },
         ],
@@ -541,6 +540,18 @@ function findUnstatedKeys({ written }: Scenario): string | undefined {
     ) ?? [];
   const path = ["clients", name ?? "", "keys"];
   return isKeyed && name !== undefined && defaultAt(path, written) === 1 ? formatPath(path) : undefined;
+}
+
+/** Describes each enabled fault, and a repeating one only once. */
+function describeFaults(scenario: Scenario): string[] {
+  const planned = plannedFaults(scenario, "1").filter(({ disabled }) => !disabled);
+  return Array.from(Map.groupBy(planned, (fault) => fault.entry ?? fault).values(), ([first]) => {
+    const { every, until } = scenario.document.faults[first!.entry ?? -1] ?? {};
+    const repeats = every === undefined ? "" : `, every ${formatTime(every)}`;
+    return (
+      formatFaultLabel(first!.text) + repeats + (until === undefined ? "" : ` until ${formatTime(until)}`)
+    );
+  });
 }
 
 function hasClosedLoop({ document }: Scenario): boolean {

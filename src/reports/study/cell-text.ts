@@ -12,7 +12,7 @@ import {
   type StudyPlan,
   type StudyResult,
 } from "../../experiments/index.ts";
-import { isFractionMetric } from "../../scenario/index.ts";
+import { isPercentMetric } from "../../scenario/index.ts";
 import { formatEstimateCells, formatMetric, halfWidthOf } from "../../session/index.ts";
 import type { RunRef } from "../document.ts";
 
@@ -83,7 +83,7 @@ export function formatVersusBest(column: StudyColumn, { versusBest }: RankedOutc
   if (low <= 0 && high >= 0) return `worse than ${name} in every run`;
   const size = value < 0 ? { value: -value, low: -high, high: -low } : difference;
   const [amount, interval] = formatMean(column.metric!, size);
-  const text = isFractionMetric(column.metric!)
+  const text = isPercentMetric(column.metric!)
     ? withInterval([amount.replace("%", " percentage points"), interval.replace("%", "")])
     : withInterval([amount, interval]);
   return `${text} ${value < 0 ? "less" : "more"} than ${name}`;

@@ -13,7 +13,7 @@ import {
   type ExpressionValue,
   type ValueType,
 } from "../../base/index.ts";
-import { isFractionMetric, type MetricRequest } from "../metrics/metric-request.ts";
+import { isPercentMetric, type MetricRequest } from "../metrics/metric-request.ts";
 import { findBacklog, findUncertainDiscards } from "../metrics/objective-value.ts";
 import { whyUnreached } from "../metrics/metric.ts";
 import { claimEvaluators, type ClaimCallResult, type ClaimContext } from "./evaluators.ts";
@@ -211,7 +211,7 @@ function formatValue(
   if (value === null) return "none";
   if (typeof value !== "number") return String(value);
   if (Math.abs(value) === Infinity) return value > 0 ? "unbounded" : "unbounded below";
-  if (metric !== undefined && isFractionMetric(metric.name))
+  if (metric !== undefined && isPercentMetric(metric.name))
     return `${Number((100 * round(value, limit)).toPrecision(12))}%`;
   if (type === "duration") return formatRoundedDuration(Math.round(value), limit);
   return type === "rate" ? `${round(value * 1e6, limit && limit * 1e6)}/s` : String(round(value, limit));

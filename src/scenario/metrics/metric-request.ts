@@ -173,6 +173,11 @@ export function isFractionMetric(text: string): boolean {
   return knownMetric(metricNameOf(text))?.isFraction === true;
 }
 
+/** Returns whether a metric is printed as a percentage. Unlike a fraction, an error budget can exceed 100%. */
+export function isPercentMetric(text: string): boolean {
+  return isFractionMetric(text) || metricNameOf(text) === "error-budget";
+}
+
 /** Returns whether a metric is an amount of money, such as `cost`. */
 export function isCostMetric(text: string): boolean {
   return knownMetric(metricNameOf(text))?.needsPrices === true;

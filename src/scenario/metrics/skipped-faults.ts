@@ -44,7 +44,9 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
       failure === undefined &&
       note.timeUs < cluster.spec.untilUs &&
       !ended.has(note.value);
-    return reason !== undefined && isPending ? `no effect within the run: ${reason}` : (reason ?? unchanged);
+    return reason !== undefined && isPending
+      ? `${reason}, but a longer run may differ`
+      : (reason ?? unchanged);
   };
   return new Map(
     notes.flatMap((note) => {

@@ -1,6 +1,6 @@
 /** Formats numbers and metric values for people. JSON and CSV have the exact values, in the metric's own unit. */
 import { formatAvailability, formatNumber, formatTime, groupDigits, toPercent } from "../../base/index.ts";
-import { isCostMetric, isFractionMetric, metricNameOf, unitOfMetric } from "../../scenario/index.ts";
+import { isCostMetric, isPercentMetric, metricNameOf, unitOfMetric } from "../../scenario/index.ts";
 
 /** The unit in which a value is printed: the value is multiplied by `factor` and followed by `suffix`. */
 export interface DisplayUnit {
@@ -10,7 +10,7 @@ export interface DisplayUnit {
 
 /** Chooses the unit for values of a metric that are about as large as `value`. */
 export function displayUnitOf(metric: string, value: number): DisplayUnit {
-  if (isFractionMetric(metric)) return { factor: 100, suffix: "%" };
+  if (isPercentMetric(metric)) return { factor: 100, suffix: "%" };
   const unit = unitOfMetric(metric);
   if (unit === "ms" && Math.abs(value) >= 1_000) return { factor: 1 / 1_000, suffix: " s" };
   return { factor: 1, suffix: unit === "" ? "" : ` ${unit}` };
@@ -23,7 +23,7 @@ const NEAR_END = 0.001;
 export function formatMetric(metric: string, value: number): string {
   if (metricNameOf(metric) === "availability" && value >= NEAR_END)
     return formatAvailability(value, 1 - value < NEAR_END ? decimalPlacesFor(100 * Math.abs(1 - value)) : 1);
-  if (isFractionMetric(metric)) return formatFraction(value);
+  if (isPercentMetric(metric)) return formatFraction(value);
   if (isCostMetric(metric))
     return withSeparators(value.toFixed(value === 0 ? 2 : Math.max(2, decimalPlacesFor(Math.abs(value)))));
   const { factor, suffix } = displayUnitOf(metric, value);

@@ -65,13 +65,13 @@ it("reports a heal that finds only a crashed node", () => {
 
 it("reports a second crash only if it does not prolong the outage", () => {
   expect(missed("{ at: 1s, crash: n1 }", "{ at: 2s, crash: n1 }")).toEqual([
-    [7, "crash n1", "no effect within the run: the node was already down", 1],
+    [7, "crash n1", "the node was already down, but a longer run may differ", 1],
   ]);
   expect(missed("{ at: 1s, crash: n1, for: 1500ms }", "{ at: 2s, crash: n1 }")).toEqual([]);
 });
 
 it.each([
-  ["", "no effect within the run: no message crossed these links"],
+  ["", "no message crossed these links, but a longer run may differ"],
   [", for: 500ms", "no message crossed these links"],
 ])("limits the claim to the run only if the fault outlasts it: partition%s", (end, why) => {
   const text = `lightcone: 2

@@ -12,7 +12,7 @@ import {
   type SweepColumns,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
-import { DEADLINE_ADVICE, isBooleanMetric, isFractionMetric } from "../../../scenario/index.ts";
+import { DEADLINE_ADVICE, isBooleanMetric, isPercentMetric } from "../../../scenario/index.ts";
 import type { ExperimentOutcome } from "../../execution/run-experiment.ts";
 import { STOP_REASON_TEXT } from "../../cancellation.ts";
 import {
@@ -192,7 +192,7 @@ function formatDifference(
     return `too few to compare: ${pluralize(pairs, "seed")} gave a value in both`;
   // A difference between percentages is in percentage points.
   const { factor: scale, suffix: unit } =
-    isBooleanMetric(name) || isFractionMetric(name)
+    isBooleanMetric(name) || isPercentMetric(name)
       ? { factor: 100, suffix: " points" }
       : displayUnitOf(name, Math.max(Math.abs(low ?? value), Math.abs(high ?? value)));
   if (low === undefined || high === undefined) {
