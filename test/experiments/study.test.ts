@@ -680,6 +680,15 @@ it.each([
     "scenarios: { x: { faults: [{ at: 1s, crash: t1 }], maximize: availability } }",
     /^s.yaml:10:21: unknown node "t1"/,
   ],
+  [
+    "candidates: { a: { services.s.replicas: 2 }, b: {} }\n  scenarios: { x: { faults: [{ at: 1s, crash: s2 }], maximize: availability } }",
+    /unknown node "s2".*own `faults` under study.scenarios.x.overrides \("b" in "x"\)/,
+  ],
+  [
+    "candidates: { a: { services.t: {}, clients.users.calls: t } }\n  minimize: latency mean",
+    /"s" is unused.*set all of `services` there \("a" in "normal"\)/,
+  ],
+  ["minimize: cost-per-request", /did you mean "cost-per-million-requests"/],
   ["scenarios: { x: {} }", /"x" needs `require`, `minimize` or `maximize`/],
   ["candidates: { a: { seed: 4 } }\n  minimize: latency mean", /seed would have no effect/],
   [
@@ -694,6 +703,15 @@ it.each([
   ["minimize: goodput\n  maximize: goodput", /both minimized and maximized/],
 ])("rejects %s", (section, error) => {
   expect(errorsOf(`\n  ${section}`)).toEqual([expect.stringMatching(error)]);
+});
+
+it("warns about a system that a candidate bypasses", () => {
+  const system = QUEUE.replace("5ms) }", "5ms), calls: db }\n  db: {}");
+  const section = "\n  candidates: { a: {}, direct: { clients.users.calls: db } }\n  minimize: latency mean";
+  const plan = planStudy({ file: "s.yaml", text: textOf(section, system), set: [] });
+  expect(plan.ok && plan.value.warnings.filter((text) => text.includes("No request reaches"))).toEqual([
+    expect.stringMatching(/^"direct" in "normal": No request reaches "s", but it still counts in costs/),
+  ]);
 });
 
 it("describes a repeating fault once, with its interval", () => {

@@ -22,12 +22,15 @@ import {
   formatPath,
   locatePath,
   migrateSetting,
+  namesInUse,
   parsePath,
   plannedFaults,
   programs,
+  programServesClients,
   readYaml,
   settablePaths,
   startsWith,
+  systemsOf,
   toSettingTexts,
   valueAtPath,
   warningsOf,
@@ -331,6 +334,11 @@ class Planner {
         text: "`throughput` includes failed requests. To count only successful ones, use `goodput`.",
         cell: where,
       });
+    for (const name of findUnreached(scenario))
+      this.#warnings.push({
+        text: `No request reaches "${name}", but it still counts in costs and metrics. ${REMOVAL_ADVICE}.`,
+        cell: where,
+      });
     const unkeyed = findUnstatedKeys(scenario);
     if (unkeyed !== undefined) {
       const problem = `the effect of a cache or of shards depends on the number of keys, which is 1 by default. Set ${unkeyed}`;
@@ -459,10 +467,20 @@ class Planner {
         const keys = [setting[0], formatPath(this.#resolve(migrated))];
         return keys.some((key) => error.file.startsWith(`--set ${key}=`));
       });
-      const problem = error.problem.replace(values, "");
+      const problem = error.problem.replace(values, "") + this.#adviceOn(error, cause?.at ?? []);
       this.#report({ ...error, ...(cause && this.#locate(cause.at)), problem }, where);
     }
     return undefined;
+  }
+
+  /** Returns how a study can fix an error, as a suffix of its message. `at` is the key of the study that causes it. */
+  #adviceOn({ problem }: InputError, at: Path): string {
+    if (problem.includes(" is unused")) return `. ${REMOVAL_ADVICE}`;
+    const isShared =
+      at[0] === "scenarios" && at[2] === "faults" && Object.keys(this.#study.candidates).length > 1;
+    return isShared && /^unknown (node|system|service)/.test(problem)
+      ? `. If only some candidates have it, give the others their own \`faults\` under ${formatPath(["study", "scenarios", at[1]!, "overrides"])}`
+      : "";
   }
 
   /** Returns the values between which a setting's effect is measured, unless the cell has no such setting. */
@@ -519,6 +537,8 @@ class Planner {
   }
 }
 
+const REMOVAL_ADVICE = "To remove a system from a candidate, set all of `services` there";
+
 const CLOSED_LOOP_WARNING =
   "Closed-loop clients send nothing while they wait, so an outage barely affects availability or latency percentiles. Give them a `rate`, or compare `goodput`.";
 
@@ -540,6 +560,14 @@ function findUnstatedKeys({ written }: Scenario): string | undefined {
     ) ?? [];
   const path = ["clients", name ?? "", "keys"];
   return isKeyed && name !== undefined && defaultAt(path, written) === 1 ? formatPath(path) : undefined;
+}
+
+/** Returns the systems that serve clients, but that no request can reach. */
+function findUnreached({ document }: Scenario): string[] {
+  const used = namesInUse(document);
+  return systemsOf(document).flatMap(({ name = "", program }) =>
+    used.has(name) || !programServesClients(program) ? [] : name,
+  );
 }
 
 /** Describes each enabled fault, and a repeating one only once. */

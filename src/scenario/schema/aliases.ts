@@ -167,6 +167,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   leaderchanges: ["leaders"],
   failovers: ["leaders"],
   timetorecover: ["recovery-time"],
+  costperrequest: ["cost-per-million-requests"],
   mttr: ["recovery-time"],
   // Terms for the version of the file format.
   version: ["lightcone"],
