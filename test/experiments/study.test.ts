@@ -140,7 +140,7 @@ describe("requirements", () => {
     ],
     [
       "the named endpoint receives no request",
-      "with: { services.s: { endpoints: { a: {}, b: {} } }, clients.users: { calls: s.a, rate: 10/s } }, require: metric(server-errors of s endpoint b) == 0",
+      "with: { services.s: { endpoints: { a: { serviceTime: 1ms }, b: { serviceTime: 1ms } } }, clients.users: { calls: s.a, rate: 10/s } }, require: metric(server-errors of s endpoint b) == 0",
       /no run has a request that server-errors of s endpoint b applies to/,
     ],
     [

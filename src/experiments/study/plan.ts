@@ -334,9 +334,9 @@ class Planner {
         text: "`throughput` includes failed requests. To count only successful ones, use `goodput`.",
         cell: where,
       });
-    for (const name of findUnreached(scenario))
+    for (const system of findUnreached(scenario))
       this.#warnings.push({
-        text: `No request reaches "${name}", but it still counts in costs and metrics. ${REMOVAL_ADVICE}.`,
+        text: `No request reaches "${system}", but it still counts in costs and metrics. ${REMOVAL_ADVICE}.`,
         cell: where,
       });
     const unkeyed = findUnstatedKeys(scenario);
