@@ -785,6 +785,26 @@ run: { until: 20s }`,
 });
 
 it.each([
+  ["24h", "unknown"],
+  // Nearly no key is requested again within this TTL, so the cache saves nothing.
+  ["100ms", "missed"],
+])("judges the cost of a step with a cache of %s as %s", async (ttl, status) => {
+  const result = await run(
+    `
+  seeds: 3
+  candidates: { none: { services.api.endpoints.get: db }, cached: {} }
+  require: metric(cost) < 500`,
+    `
+prices: { millionRequests: { db: 10 }, replicaHour: 0.1 }
+services: { api: { endpoints: { get: { call: db, cache: ${ttl} } } }, db: { endpoints: { get: { serviceTime: 5ms, readOnly: true } } } }
+clients: { users: { calls: api, rate: 50/s, keys: 20000 } }
+run: { until: 5s }`,
+  );
+  expect(column(result).map((outcome) => outcome.status)).toEqual(["missed", status]);
+  expect(result.candidates[1]!.dominatedBy).toEqual([]);
+});
+
+it.each([
   ["97/s", "unknown"],
   ["50/s", "met"],
 ])("does not pass a latency limit before a queue has built up, at %s", async (rate, status) => {

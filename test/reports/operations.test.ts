@@ -151,6 +151,19 @@ run: { until: 2s }`,
       expect(text).toContain("The runs set `warm: true` for cache");
     });
 
+    it("gives a lower bound if it belongs to a step", async () => {
+      const text = await textOf(
+        "capacity",
+        `services:
+  api: { concurrency: 1000, endpoints: { get: { call: db, cache: 1h } } }
+  db: { concurrency: 1, endpoints: { get: { serviceTime: 100ms, readOnly: true } } }
+clients: { users: { calls: api, rate: 5/s, keys: 20000 } }
+run: { until: 2s }`,
+      );
+      expect(text).toMatch(/db saturates at \S+ req\/s or more/);
+      expect(text).toContain('Longer runs can give higher limits: "api" is still filling');
+    });
+
     it("gives a lower bound if it cannot start warm", async () => {
       // Only keys that have been written can be cached, and the store starts empty.
       const text = await textOf(

@@ -50,10 +50,12 @@ export const loadFactorOf = (step: number): number => pow(2, step / 8);
 
 export const STALL_US = 3e6;
 const RUN_US = 50e6;
+/** A run without a verdict is repeated, with this many times as much time before and after the stall. */
+const LONGER = 5;
 const SEEDS = ["1", "2", "3"];
 
-export const stallOf = (service: string): string =>
-  formatFlowYaml([{ at: "10s", pause: service, for: formatDuration(STALL_US) }]);
+export const stallOf = (service: string, stretch = 1): string =>
+  formatFlowYaml([{ at: `${10 * stretch}s`, pause: service, for: formatDuration(STALL_US) }]);
 
 /** The recovery threshold is searched only if that takes about this many simulated calls, or fewer. */
 const MAX_CALLS = 3e7;
@@ -112,13 +114,19 @@ function predict(
     1 / resources.reduce((most, { utilization }) => Math.max(most, utilization?.[0] ?? 0), 1 / MAX_CAPACITY);
   if (stalled === undefined) return ok({ capacity, step: undefined });
   const runner = new JobRunner();
-  const common: SweepSet = [
-    ...set,
-    ...conditionSettings(RECOVERED_CONDITION),
-    ["faults", stallOf(stalled)],
-    ["run.until", formatDuration(RUN_US)],
-  ];
   let errors: readonly InputError[] | undefined;
+  const verdictOf = (seed: string, rates: SweepSet, stretch: number): boolean | undefined => {
+    const all: SweepSet = [
+      ...set,
+      ...conditionSettings(RECOVERED_CONDITION),
+      ["faults", stallOf(stalled, stretch)],
+      ["run.until", formatDuration(stretch * RUN_US)],
+      ...rates,
+    ];
+    const row = runner.run(source, { index: 0, seed, set: all, isSearch: true });
+    if (!row.ok) errors = row.error;
+    return row.ok && isSatisfied(RECOVERED_CONDITION, row.value);
+  };
   const recovers = (step: number): boolean => {
     if (step < MIN_STEP) return true;
     if (step > MAX_STEP || loadFactorOf(step) >= capacity) return false;
@@ -127,9 +135,7 @@ function predict(
     );
     const votes = [0, 0];
     for (const seed of SEEDS) {
-      const row = runner.run(source, { index: 0, seed, set: [...common, ...rates], isSearch: true });
-      if (!row.ok) errors = row.error;
-      const hasRecovered = row.ok && isSatisfied(RECOVERED_CONDITION, row.value) === true;
+      const hasRecovered = verdictOf(seed, rates, 1) ?? verdictOf(seed, rates, LONGER) ?? false;
       if (2 * ++votes[Number(hasRecovered)]! > SEEDS.length) return hasRecovered;
     }
     return false;

@@ -546,13 +546,17 @@ const CLOSED_LOOP_COST_WARNING =
   "Closed-loop clients send fewer requests to a slower design, which makes it look cheaper. Give them a `rate`, or compare `cost-per-million-requests`.";
 
 /** If the scenario has a cache or shards, returns the path of a `keys` setting that a client group does not state. */
-function findUnstatedKeys({ written }: Scenario): string | undefined {
+function findUnstatedKeys({ written, document }: Scenario): string | undefined {
   const entriesOf = (section: string) => Object.entries(asRecord(valueAtPath(written, [section])));
-  const isKeyed = entriesOf("services").some(
-    ([, system]) =>
-      programs[String(asRecord(system)["program"])]?.program.display.kind === "cache" ||
-      "shards" in asRecord(system),
-  );
+  const isKeyed =
+    entriesOf("services").some(
+      ([, system]) =>
+        programs[String(asRecord(system)["program"])]?.program.display.kind === "cache" ||
+        "shards" in asRecord(system),
+    ) ||
+    systemsOf(document).some(({ program, settings }) =>
+      program.forwarding?.localCaches?.(settings.options).some((cache) => cache.isKeyed),
+    );
   const [name] =
     entriesOf("clients").find(
       ([, group]) =>

@@ -94,19 +94,28 @@ function withTail(sorted: number[], censoredUs: readonly number[]): number[] {
 
 type Point = readonly [rank: number, us: number];
 
-/** The width of a gap between two modes, in percentile ranks. */
+/** The width of a gap between two modes, in percentile ranks. It is narrower before a rare mode. */
 const GAP_RANKS = 0.2;
+/** Fewer samples are outliers, not a mode. */
+const MIN_MODE = 5;
 
 /** Returns the percentiles on both sides of each wide gap between samples, such as that between cache hits and misses. */
 function gapsOf(sorted: readonly number[], meanUs: number): Point[] {
-  const margin = Math.max(5, Math.ceil(0.01 * sorted.length));
+  const { length } = sorted;
+  const usual = Math.max(MIN_MODE, Math.ceil(0.01 * length));
   const points: Point[] = [];
-  for (let at = margin; at <= sorted.length - margin; at++) {
+  for (let at = usual; at <= length - MIN_MODE; at++) {
+    // A slow mode can be rare, and still have much of the work.
+    const isRare = length - at < usual;
+    const margin = isRare ? MIN_MODE : usual;
     const [belowUs, aboveUs] = [sorted[at - 1]!, sorted[at]!];
     const spreadUs = sorted[at + margin - 1]! - sorted[at - margin]!;
-    if (aboveUs - belowUs < Math.max(meanUs / 4, 0.75 * spreadUs)) continue;
-    const rankAt = (offset: number): number => Number(((100 * at) / sorted.length + offset).toFixed(1));
-    points.push([rankAt(-GAP_RANKS / 2), belowUs], [rankAt(GAP_RANKS / 2), aboveUs]);
+    if (aboveUs - belowUs < Math.max(meanUs / 4, isRare ? belowUs : 0, 0.75 * spreadUs)) continue;
+    const above = (100 * (length - at)) / length;
+    const offset = Math.min(GAP_RANKS / 2, above / 10);
+    const digits = Math.ceil(-Math.log10(offset));
+    const rankAt = (sign: number): number => Number((100 - above + sign * offset).toFixed(digits));
+    points.push([rankAt(-1), belowUs], [rankAt(1), aboveUs]);
   }
   return points;
 }
@@ -116,7 +125,7 @@ function formatPercentiles(sorted: readonly number[], meanUs: number): string {
   const known = PERCENTILES.filter(
     (rank) => rank === 100 || (100 - rank) * sorted.length >= 500 || rank % 50 === 0,
   )
-    .filter((rank) => gaps.every(([other]) => Math.abs(rank - other) > GAP_RANKS))
+    .filter((rank) => rank === 100 || gaps.every(([other]) => Math.abs(rank - other) > GAP_RANKS))
     .map((rank): Point => [rank, percentile(sorted, rank / 100)])
     .concat(gaps)
     .sort(([a], [b]) => a - b);

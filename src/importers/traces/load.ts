@@ -69,13 +69,16 @@ export function inferLoad(
         isDamaged || requests.filter(({ source }) => source === "lost").length > MAX_LOST * requests.length,
     ),
   );
+  let hasLostCallers = false;
   const arrivals = endpoints
     .flatMap(({ requests }) => {
       const own = requests.filter(({ caller }) => caller === undefined);
       const isOutside =
         2 * own.length > requests.length &&
         !requests.some(({ caller }) => caller !== undefined && incomplete.has(caller.endpoint));
-      return isOutside ? own : own.filter(({ isOrphan }) => !isOrphan);
+      const outside = isOutside ? own : own.filter(({ isOrphan }) => !isOrphan);
+      hasLostCallers ||= own.length - outside.length > MAX_LOST * requests.length;
+      return outside;
     })
     .sort((a, b) => a.startUs - b.startUs);
   const stretched = removeStretched(splitAtGaps(arrivals));
@@ -107,15 +110,18 @@ export function inferLoad(
   const hasRate = recording.length >= MIN_REQUESTS && toUs > fromUs;
   const total = sum(entries.map(weightOf));
   const isSampled = (samplingRate ?? 1) < 1 || entries.some((one) => weightOf(one) > 1);
+  // The busiest of several periods at one rate would overstate it.
+  const similar = recordings.filter((one) => one === recording || hasSameRate(one, recording));
   const perSecond = hasRate
-    ? (1e6 * mean(recording.map(weightOf)) * (recording.length - 1)) / (toUs - fromUs)
+    ? (1e6 * mean(recording.map(weightOf)) * sum(similar.map(({ length }) => length - 1))) /
+      sum(similar.map(lengthUsOf))
     : 1;
   const gapsUs = gapsOf(recording);
   const variation = gapsUs.length < MIN_SPACING_SAMPLES ? 1 : standardDeviation(gapsUs) / mean(gapsUs);
   const isEvenlySpaced = variation < EVEN_VARIATION;
   if (recordings.length > 1 && hasRate)
     notes.push(
-      `The traces cover ${recordings.length} separate periods. The load and the request mix are those of the one with the most requests outside outages: ${pluralize(recording.length, "request")} in ${formatTime(toUs - fromUs)}.`,
+      `The traces cover ${recordings.length} separate periods. The load and the request mix are those of the one with the most requests outside outages: ${pluralize(recording.length, "request")} in ${formatTime(toUs - fromUs)}.${similar.length > 1 ? ` The rate is the mean of ${similar.length} such periods that differ only by chance.` : ""}`,
     );
   if (isSampled)
     notes.push(
@@ -164,8 +170,9 @@ export function inferLoad(
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
     if (weightDoubt !== undefined)
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}; ${weightDoubt}` };
-    if (isDamaged)
-      return { value, perSecond: own, basis: "lower bound", detail: `${evidence}, but a file is damaged` };
+    const loss = isDamaged ? "a file is damaged" : hasLostCallers && "the spans of some callers are missing";
+    if (loss !== false)
+      return { value, perSecond: own, basis: "lower bound", detail: `${evidence}, but ${loss}` };
     const range = findRateRange(recorded, fromUs, toUs)?.map((factor) =>
       Number((factor * own).toPrecision(2)),
     );
@@ -223,7 +230,7 @@ function closedLoopUsersOf(
   // Rejections also keep the number in flight low.
   if (inFlight.length < 0.99 * entries.length || atPeak < MIN_SPACING_SAMPLES / 2) return undefined;
   const busyUs = sum(entries.map(({ startUs, endUs }) => Math.max(0, endUs - startUs - toleranceUs)));
-  const expected = (entries.length * busyUs) / (entries.at(-1)!.startUs - entries[0]!.startUs);
+  const expected = (entries.length * busyUs) / lengthUsOf(entries);
   const found = inFlight.reduce((total, count) => total + count, 0);
   return found < 0.9 * expected - Z * Math.sqrt(expected) ? most + 1 : undefined;
 }
@@ -253,6 +260,19 @@ function removeStretched(recordings: readonly (readonly Request[])[]): Set<Reque
     if (others.length > 0) endpoint.requests = others;
   }
   return new Set(roots);
+}
+
+const lengthUsOf = (entries: readonly Request[]): number => entries.at(-1)!.startUs - entries[0]!.startUs;
+
+/** Returns whether chance explains the difference between the rates of two periods, which have no outage. */
+function hasSameRate(some: readonly Request[], others: readonly Request[]): boolean {
+  const total = some.length + others.length;
+  const share = lengthUsOf(some) / (lengthUsOf(some) + lengthUsOf(others));
+  return (
+    2 * some.length > others.length &&
+    some.every(({ outage }) => outage === undefined) &&
+    Math.abs(some.length - share * total) < Z * Math.sqrt(total * share * (1 - share))
+  );
 }
 
 const gapsOf = (entries: readonly Request[]): number[] =>

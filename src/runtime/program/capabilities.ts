@@ -493,6 +493,12 @@ export interface ForwardingCapability<S, O> {
   atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** For a cache: returns how long it serves an entry after fetching it, in microseconds. */
   cacheTtlUs?(options: O): number | undefined;
+  /** Returns the caches inside the program, each with the path of its option. A keyed one has an entry for each key. */
+  localCaches?(options: O): readonly {
+    readonly path: readonly (string | number)[];
+    readonly ttlUs: number;
+    readonly isKeyed: boolean;
+  }[];
   /** For a cache: returns the maximum number of entries that it starts with (see `Linked.cached`). */
   initialEntries?(options: O): number;
   /**

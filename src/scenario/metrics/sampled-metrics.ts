@@ -360,9 +360,10 @@ function counterIncrease(view: RunView, measure: string, nodeIds = view.replicas
  * works for runs that take no periodic samples.
  */
 export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
-  return cluster.nodes.some(
-    (node) =>
-      node.program.metrics?.measures?.["misses"] !== undefined && measureAt(node, "misses", untilUs) > 0,
+  return cluster.nodes.some((node) =>
+    ["misses", "local-misses"].some(
+      (name) => node.program.metrics?.measures?.[name] !== undefined && measureAt(node, name, untilUs) > 0,
+    ),
   );
 }
 

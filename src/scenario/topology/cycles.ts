@@ -101,6 +101,16 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
       const path = [...optionsAt, "periodic", call];
       cycles.push({ path, description, periodUs: interval, mayActEarly: true, isRunning: true });
     }
+    for (const { path, ttlUs } of program.forwarding?.localCaches?.(settings.options) ?? []) {
+      const description = `cached results of "${name}" expire after ${formatDuration(ttlUs)}`;
+      if (ttlUs < Infinity)
+        cycles.push({
+          path: [...optionsAt, ...path, "ttl"],
+          description,
+          periodUs: ttlUs,
+          mayActEarly: true,
+        });
+    }
     if (ttl < Infinity) {
       const items = program.forwarding?.isAsync === true ? "messages" : "entries";
       const description = `${items} of "${name}" expire after ${formatDuration(ttl)}`;

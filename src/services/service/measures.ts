@@ -4,6 +4,7 @@ import type { Measure } from "../../runtime/index.ts";
 import { areaUntil, type Occupancy } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
 import { describeResources } from "./steps/resource-use.ts";
+import { allSteps } from "./steps/validate.ts";
 import { inFlightLimit, type ServiceState } from "./state.ts";
 
 type Measured = Omit<Measure, "of" | "slope"> & {
@@ -84,6 +85,11 @@ export const serviceMeasures = {
     "total age of the cached results that were served, µs",
     ({ cachedAgeUs }) => cachedAgeUs,
   ),
+  "local-fill": {
+    ...gauge("results cached within one TTL of the first", ({ cacheFill }) => cacheFill?.entries ?? 0),
+    role: "warmth",
+    canChange: (options) => allSteps(options as ServiceOptions).some(({ step }) => step.cache !== undefined),
+  },
   "acquire-waits": counter("steps that had to wait for a pool or lock", ({ resourceWaits }) => resourceWaits),
   "acquire-timeouts": {
     ...counter("waits for a pool or lock that timed out", (state) => state.acquireTimeoutCount),

@@ -280,6 +280,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       }
       if (state.cachedResults.size === 0) return "the service has no cached results";
       state.cachedResults = new PersistentMap();
+      state.cacheFill = undefined;
       return undefined;
     },
   },
@@ -321,6 +322,10 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     ignoresCancellation: ({ cancellable }) => !cancellable,
     relaysOperations: ({ endpoints }) => endpoints === undefined,
     isTransparent,
+    localCaches: (options) =>
+      allSteps(options).flatMap(({ step: { cache }, at }) =>
+        cache === undefined ? [] : { path: [...at, "cache"], ttlUs: cache.ttl, isKeyed: cache.per === "key" },
+      ),
   },
   metrics: { measures: serviceMeasures, measure: measureService, isSteady: isServiceSteady },
   recovery: {

@@ -54,6 +54,8 @@ export interface ServiceState extends StepCounts {
   lastTicket: number;
   /** The results of steps with `cache`, by step and key. */
   cachedResults: PersistentMap<string, CachedResult>;
+  /** The time of the first cached result, and the number that were added within one TTL of it. Later ones replace expired ones. */
+  cacheFill: { readonly startUs: number; readonly entries: number } | undefined;
   /** Set if the service has an idempotent step or a saga. */
   readonly idempotencyKeys: DeduplicationWindow | undefined;
   /** The orchestrated sagas in progress. */
@@ -233,6 +235,7 @@ export function createService(options: ServiceOptions, ctx: Context, durable?: D
     semaphores: new Map(),
     lastTicket: 0,
     cachedResults: new PersistentMap(),
+    cacheFill: undefined,
     idempotencyKeys: usesDisk(plan) ? createWindow(options.idempotencyTtl, durable) : undefined,
     sagas: restoreSagas(durable),
     contended: new Set(),

@@ -1009,6 +1009,19 @@ describe("load", () => {
     expect(text).toMatch(new RegExp(`rate: .* # measured.*\\n +mix: .* # ${basis}`));
   });
 
+  it("averages the periods between the gaps of an export, instead of taking the busiest", async () => {
+    const all = traces(12_000, 10, (t) => db(t, t + 10));
+    const { at } = await importedSpans(all.filter(({ from }) => from % 20_000 < 15_000));
+    expect(parseFloat(at("clients.users.rate") as string) / 10).toBeCloseTo(1, 1);
+  });
+
+  it("gives only a lower bound of the rate if root spans are missing", async () => {
+    const { text } = await importedSpans(
+      traces(900, 10, (t, at) => (at % 3 === 0 ? db(t, t + 10, { parent: "lost" }) : around(db(t, t + 10)))),
+    );
+    expect(text).toMatch(/rate: [67]\S* # lower bound/);
+  });
+
   it.each([1, 2, 3])("recognizes a closed loop of %i users who are often idle", async (count) => {
     const users = Array.from({ length: count }, (_, at) => 10 * at);
     const { notes } = await importedSpans(
@@ -1041,6 +1054,16 @@ it("takes inputs that fail in every attempt for a steady error rate, not for an 
   );
   expect(notes).not.toContain("outage of");
   expect(text).toContain("maxAttempts: 4 # measured");
+});
+
+it("keeps a slow mode that is rarer than 1% out of the 99th percentile", async () => {
+  const { at: valueAt } = await importedSpans(
+    traces(5_000, 20, (t, at, random) => db(t, t + (at % 250 === 0 ? 8_000 : workOf(random)))),
+  );
+  const serviceTime = valueAt("services.db.endpoints.get.serviceTime") as string;
+  const msAt = (rank: string): number =>
+    parseFloat(new RegExp(`p${rank}=([\\d.]+)ms`).exec(serviceTime)![1]!);
+  expect([msAt("99.56") < 170, Math.abs(msAt("99.64") - 8_000) < 200]).toEqual([true, true]);
 });
 
 it("says which services it renames", async () => {

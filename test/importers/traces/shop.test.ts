@@ -9,6 +9,7 @@ import {
   assumptionJobs,
   runExperiment,
 } from "../../../src/experiments/index.ts";
+import { runAssumptionJob } from "../../../src/experiments/assumptions/predict.ts";
 import { formatScenario, withAnswer } from "../../../src/importers/index.ts";
 import { createRun, estimateCapacity, warningsOf } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../../scenario/open.ts";
@@ -103,6 +104,18 @@ it("reports no effect for assumptions that leave the runs unchanged", async () =
   expect(effects.get("services.gateway.policies.payment.retry.maxAttempts")).toBe("none");
   expect(predictions).toContainEqual(expect.stringMatching(/^The scenario's load of 14\/s is above/));
 }, 300_000);
+
+it("finds that a slow service without retries recovers up to its capacity", () => {
+  const text = `lightcone: 2
+title: Slow
+services: { api: { concurrency: 4, serviceTime: "lognormal(1.8s, 0.46)" } }
+clients: { users: { calls: api, rate: 1.4/s, policy: { timeout: 2min } } }
+run: { until: 2min }`;
+  const job = { set: [], stalled: "api" };
+  const result = runAssumptionJob({ file: "s.yaml", text, set: [] }, job);
+  // Four slots carry 2/s. Step 3 is 1.82/s, and step 4 is at 99% utilization, which no short run can decide.
+  expect(result).toMatchObject({ ok: true, value: { step: 3 } });
+});
 
 describe("without the incident", async () => {
   const { system, text } = await imported([STEADY]);

@@ -47,9 +47,12 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
     const value = task.valueStep >= 0 && job.request.f === "read" ? task.value : undefined;
     mergeOutput(task, frame.data as Output);
     // A degraded result is not cached, because it would outlast the failure that caused it.
-    if (error === undefined && !isDegraded)
+    if (error === undefined && !isDegraded) {
       state.cachedResults.set(name, { storedUs: nowUs, value, isRefreshing: false });
-    else if (entry !== undefined) state.cachedResults.set(name, { ...entry, isRefreshing: false });
+      const { startUs = nowUs, entries = 0 } = state.cacheFill ?? {};
+      if (entry === undefined && nowUs - startUs < step.ttl)
+        state.cacheFill = { startUs, entries: entries + 1 };
+    } else if (entry !== undefined) state.cachedResults.set(name, { ...entry, isRefreshing: false });
     return error ?? DONE;
   }
   const ageUs = nowUs - (entry?.storedUs ?? -Infinity);
