@@ -1074,6 +1074,25 @@ describe("short runs", () => {
     expect(outcome).toMatchObject({ status: "unknown", reason: expect.stringContaining("cost) is 2.6") });
   });
 
+  it.each(["rate: 1/min, arrivals: constant", "rate: 1/h", "thinkTime: 1min"])(
+    "do not show the effect of a rare job with %s",
+    async (load) => {
+      const result = await run(
+        "\n  seeds: 3\n  require: metric(availability of users) > 90%",
+        `
+services: { db: { concurrency: 1, endpoints: { get: { serviceTime: 1ms }, scan: { serviceTime: 1s } } } }
+clients:
+  users: { calls: db.get, rate: 30/s, policy: { timeout: 500ms } }
+  job: { calls: db.scan, count: 1, ${load}, policy: { timeout: 10s } }
+run: { until: 11s }`,
+      );
+      expect(column(result)[0]).toMatchObject({
+        status: "unknown",
+        reason: expect.stringContaining('"job" sends a request about every') as string,
+      });
+    },
+  );
+
   it("do not rule out a cache that is still filling", async () => {
     const result = await run(
       "\n  seeds: 3\n  candidates: { direct: { clients.users.calls: db }, cached: {} }\n  minimize: latency mean",

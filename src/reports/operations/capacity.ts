@@ -268,7 +268,7 @@ function compareWithEstimate(
   const estimate = `${escape(nameOf(first))} at ${doc.link(formatLoad(from, to, plan), today)}`;
   if (from > TOLERANCE * high)
     return [
-      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load, bandwidth and the limits in call policies"}, so the table is too optimistic.`,
+      `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load and the settings listed under Assumptions"}, so the table is too optimistic.`,
     ];
   if (TOLERANCE * to < low)
     return [`The simulation sustains more than the first estimated limit, ${estimate}.`];
@@ -308,7 +308,10 @@ function resourceTable(
   });
   const omitted = plan.resources.length - rows.length;
   return [
-    ...table(["Resource", "Utilization today", "Estimated limit", ...(growth ? ["Saturates"] : [])], rows),
+    ...table(
+      ["Resource", "Estimated utilization today", "Estimated limit", ...(growth ? ["Saturates"] : [])],
+      rows,
+    ),
     ...(omitted > 0 ? [`The table omits ${pluralize(omitted, "resource")} with more headroom.`] : []),
   ];
 }

@@ -28,6 +28,8 @@ export interface Finding {
   readonly candidate: number;
   readonly text: string;
   readonly run: RunRef;
+  /** Set for a requirement that is neither met nor missed. */
+  readonly isUndecided?: true;
 }
 
 /** A design decision or setting, and its effects. */
@@ -236,14 +238,15 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
           ? `With seed ${worst + 1}, ${evidence!}.`
           : `${outcome.estimate === undefined ? "It has" : "It is"} ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
       borderline: () =>
-        `It is ${measured}, within the noise of the limit. More seeds or longer runs may decide it.`,
+        `It is ${measured}, ${outcome.estimate?.value === Infinity ? "but other runs meet" : "within the noise of"} the limit. More seeds or longer runs may decide it.`,
       unknown: () => `${outcome.reason ?? evidence!}.`.replace(/^metric\(.*?\) is unknown: /, ""),
     }[status]();
     const state = formatStatus(outcome).replace(/^met$/, "nearly missed");
     const text = `${columnLabel(result, column)}: ${state}${status === "unknown" ? ":" : "."} ${detail}`;
     const run = runOf(result, candidate, column.scenario, long?.contradicting ?? worst);
     const set = long?.contradicting === undefined ? run.set : [...run.set, ...long.set];
-    return [{ candidate, text, run: { ...run, set } }];
+    const isUndecided = status === "unknown" || status === "borderline";
+    return [{ candidate, text, run: { ...run, set }, ...(isUndecided && { isUndecided }) }];
   });
   const fragile = result.points.flatMap((point) =>
     point.kind !== "setting" || point.candidate !== candidate

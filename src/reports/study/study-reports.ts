@@ -245,7 +245,9 @@ function argumentsOf(
     ...["Good", "Neutral", "Bad", "Undecided"].flatMap((word) =>
       described.flat().filter((text) => text.startsWith(word)),
     ),
-    ...own.map((risk) => `Bad, because of a risk: ${cite(doc, risk)}`),
+    ...own.map(
+      (risk) => `${risk.isUndecided === true ? "Undecided" : "Bad"}, because of a risk: ${cite(doc, risk)}`,
+    ),
   ];
 }
 

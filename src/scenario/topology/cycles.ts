@@ -42,6 +42,8 @@ export interface CycleOptions {
 interface ArrivalOptions {
   readonly arrivals?: string;
   readonly rate?: number | readonly (readonly [atUs: number, perUs: number])[];
+  readonly thinkTime?: Distribution;
+  readonly maxOperations?: number;
   readonly from?: number;
   readonly until?: number;
 }
@@ -128,7 +130,7 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
  * Returns the behavior with the longest period if the window is too short for it, and undefined otherwise.
  */
 export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
-  return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario)]
+  return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario), ...rareClientsOf(scenario)]
     .sort((a, b) => b.periodUs - a.periodUs)
     .find(({ periodUs }) => periodUs * MIN_CYCLES > windowUs);
 }
@@ -143,6 +145,26 @@ export function describeShortRun(scenario: Scenario, untilUs: number): string | 
     cycle &&
     `the run is too short to average over a cycle: ${cycle.description}, so run.until must be at least ${formatDuration(MIN_CYCLES * cycle.periodUs)}`
   );
+}
+
+/** Returns the client groups that send far less often than another, as a scheduled job does. Each of their requests is a cycle. */
+function rareClientsOf({ document }: Scenario): Cycle[] {
+  const groups = clientGroupsOf(document).map(({ name = "workload", workload, count }) => {
+    const { rate, thinkTime, maxOperations = Infinity, until = Infinity } = workload as ArrivalOptions;
+    const perUs =
+      rate === undefined
+        ? count / (thinkTime === undefined ? 0 : meanUs(thinkTime))
+        : typeof rate === "number"
+          ? rate
+          : rate.at(-1)![1];
+    return { name, perUs, isEndless: maxOperations === Infinity && until === Infinity };
+  });
+  const mostPerUs = groups.reduce((most, { perUs }) => Math.max(most, perUs), 0);
+  return groups.flatMap(({ name, perUs, isEndless }) => {
+    if (!isEndless || perUs === 0 || MIN_CYCLES * perUs >= mostPerUs) return [];
+    const periodUs = Math.round(1 / perUs);
+    return { description: `"${name}" sends a request about every ${formatDuration(periodUs)}`, periodUs };
+  });
 }
 
 /**
