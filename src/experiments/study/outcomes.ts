@@ -52,7 +52,7 @@ export interface LongOutcome {
   readonly value: number | undefined;
   /** The mean over the normal runs with the same seeds. */
   readonly early: number;
-  /** Whether a count of 0 does not stay so, or an average changes beyond the noise and the dilution of an incident. */
+  /** Whether a count of 0 becomes positive, or an average changes by more than noise or a diluted incident explains. */
   readonly differs: boolean;
   /** The index of the long run that leaves the status unknown, if one does. */
   readonly contradicting?: number | undefined;
@@ -68,7 +68,7 @@ interface Runs {
 const CLOSE_MARGIN = 0.1;
 /** Fewer runs agree too often by chance. */
 export const MIN_COMPARED_SEEDS = 3;
-/** The mean of fewer latencies often misses their skew, and then has too narrow an interval. Nor do fewer requests show 0 or 100%. */
+/** The minimum number of requests for a mean, or for a limit of 0 or 100%. Smaller samples underestimate skew. */
 const MIN_AVERAGED = 100;
 /** A difference within the noise counts as none only if it is less than this fraction of the value. */
 const EQUIVALENCE_MARGIN = 0.05;
@@ -151,7 +151,7 @@ function withLongRuns(
     const why = later[open]?.evidence?.replace(/^metric\(.*?\) is unknown: /, "");
     return why === undefined ? extended : undecided(`${run} does not confirm it: ${why}`, open);
   }
-  // The time after an incident says nothing about the incident. A single run violates anything but an average.
+  // A miss stands if an incident caused it, or if the requirement is not a limit on an average.
   if (status !== "missed" || hasIncident === true || !(criterion.parts ?? [criterion]).every(limitsAverage))
     return extended;
   if (

@@ -25,7 +25,10 @@ const methodOf = (attributes: Attributes): string | undefined =>
 const TIMEOUT = /time.?out|timed.?out|deadline/i;
 /** The `code` of the DOMException that `AbortSignal.timeout` throws. */
 const DOM_TIMEOUT_CODE = "23";
-const GRPC_DEADLINE_EXCEEDED = "4";
+const GRPC_DEADLINE_EXCEEDED = /^(?:4|DEADLINE_EXCEEDED)$/;
+/** The gRPC status codes that correspond to HTTP's 4xx responses, by number and by name. */
+const GRPC_REQUEST_ERROR =
+  /^(?:[35679]|11|16|INVALID_ARGUMENT|NOT_FOUND|ALREADY_EXISTS|PERMISSION_DENIED|FAILED_PRECONDITION|OUT_OF_RANGE|UNAUTHENTICATED)$/;
 
 export function outcomeOf({ attributes, error, kind }: RawSpan): Outcome {
   const status = Number(firstOf(attributes, "http.response.status_code", "http.status_code") ?? 0);
@@ -38,12 +41,12 @@ export function outcomeOf({ attributes, error, kind }: RawSpan): Outcome {
     return status >= 500 || status === 408 || status === 429 || (status < 400 && error !== undefined)
       ? "error"
       : "ok";
+  const rpcStatus = firstOf(attributes, "rpc.response.status_code", "rpc.grpc.status_code") ?? "";
+  if (GRPC_REQUEST_ERROR.test(rpcStatus)) return "ok";
   if (error === undefined && type === undefined)
     return isCaller && methodOf(attributes) !== undefined ? "unanswered" : "ok";
   const isTimeout =
-    type === DOM_TIMEOUT_CODE ||
-    attributes.get("rpc.grpc.status_code") === GRPC_DEADLINE_EXCEEDED ||
-    TIMEOUT.test(`${type} ${error}`);
+    type === DOM_TIMEOUT_CODE || GRPC_DEADLINE_EXCEEDED.test(rpcStatus) || TIMEOUT.test(`${type} ${error}`);
   return isCaller && isTimeout ? "timeout" : "error";
 }
 
@@ -77,7 +80,8 @@ export const isPath = ({ attributes }: RawSpan, operation: string): boolean =>
   operation.includes("/") && !attributes.get("http.route");
 
 const MAX_NAME_LENGTH = 200;
-const MAX_WORDS = 6;
+/** The words that are kept of a name, and of a route or a path. */
+const [MAX_WORDS, MAX_SEGMENTS] = [6, 16];
 /** A number, a word with several digits or a long one with any, an e-mail address, or escaped or quoted text. */
 const ID = /^\d+$|\d.*\d.*\d|^(?=.{12})(?=.*\d\D+\d)|^[\da-f]{12,}$|[@%='"]/i;
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
@@ -92,7 +96,7 @@ export function wordsOf(operation: string, hasPath: boolean): string[] {
     .split(/[\s/:]+/)
     .filter((word) => /[\p{L}\d]/u.test(word));
   return words
-    .slice(0, MAX_WORDS)
+    .slice(0, operation.includes("/") ? MAX_SEGMENTS : MAX_WORDS)
     .map((word) => (ID.test(word) || (hasPath && TOKEN.test(word)) ? ID_PLACEHOLDER : word));
 }
 

@@ -33,7 +33,7 @@ export interface Load {
   readonly ratePerRequest: number;
   /** Returns the requests per second that some requests between `fromUs` and `toUs` stand for, each by its own trace. */
   readonly throughputOf: (requests: readonly Request[]) => number;
-  /** Returns those of some entries that are between `fromUs` and `toUs`, or all of them if too few are. */
+  /** Returns the entries between `fromUs` and `toUs`, or all entries if that period has too few. */
   readonly typicalOf: (entries: readonly Request[]) => readonly Request[];
   /** Returns the rate of a subset of the entries, in requests per second. */
   readonly rateOf: (entries: readonly Request[]) => Finding & { readonly perSecond: number };
@@ -55,7 +55,7 @@ export interface Coverage {
   readonly isDamaged: boolean;
 }
 
-/** If a larger fraction of an endpoint's spans is lost, their calls are among the requests without a parent. */
+/** If more than this fraction of an endpoint's spans is lost, requests without a parent may be calls from those spans. */
 const MAX_LOST = 0.05;
 
 export function inferLoad(

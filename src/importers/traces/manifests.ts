@@ -105,7 +105,7 @@ class ManifestMerger {
   readonly #model: Model;
   /** The services by their names, with and without a namespace, in lower case and without punctuation. */
   readonly #services = new Map<string, ImportedService[]>();
-  /** By the name of each workload, its service, its main container, and whether the service has no other. */
+  /** Maps each workload's name to its service, its main container, and whether it is the service's only workload. */
   readonly #workloads = new Map<
     string,
     { service: ImportedService; container: Record<string, unknown>; isOnly: boolean }
@@ -148,7 +148,7 @@ class ManifestMerger {
     ];
   }
 
-  /** Leaves out repeated objects, and those for one service in several namespaces, unless its name has one of them. */
+  /** Drops duplicate objects. If a service has objects in several namespaces, keeps only those in the namespace that its name includes. */
   #withoutRivals(manifests: readonly Manifest[]): Manifest[] {
     const latest = new Map(manifests.map((one) => [idOf(one), one]));
     const kept = new Set(manifests.filter((one) => one.name === "" || latest.get(idOf(one)) === one));
@@ -231,7 +231,7 @@ class ManifestMerger {
     return versions;
   }
 
-  /** Several workloads of one service are its versions. Their replicas add up, and the first one gives the probes. */
+  /** Several workloads of one service are its versions. Their replicas add up, and the first probe of each kind applies to all. */
   #applyWorkloads(service: ImportedService, workloads: readonly Manifest[]): void {
     const settings = this.#settingsOf(service);
     const [first] = workloads;
@@ -253,9 +253,9 @@ class ManifestMerger {
         this.#ignore("traces do not show CPU time or memory use", manifest, "the resource limits");
       for (const key of PROBES) {
         if (!isRecord(container[key])) continue;
-        if (manifest === first)
-          settings.set(key, measured(probeOf(key, container[key]), `${first.kind} ${first.name}`));
-        else this.#ignore("an earlier workload of the same service gives the probes", manifest, key);
+        if (settings.has(key))
+          this.#ignore("an earlier workload of the same service has that probe", manifest, key);
+        else settings.set(key, measured(probeOf(key, container[key]), `${manifest.kind} ${manifest.name}`));
       }
     }
   }
@@ -317,7 +317,7 @@ class ManifestMerger {
     if (!workload.isOnly) return this.#ignore("they scale only one version of a service", manifest);
     const cpu = listOf(metrics).find((metric) => valueAtPath(metric, ["resource", "name"]) === "cpu");
     const percent = countOf(
-      metrics === undefined
+      listOf(metrics).length === 0
         ? (targetCPUUtilizationPercentage ?? 80)
         : valueAtPath(cpu, ["resource", "target", "averageUtilization"]),
     );
@@ -337,6 +337,8 @@ class ManifestMerger {
       return this.#ignore(ONLY_CPU, manifest, "the metrics and maxReplicas");
     if (listOf(metrics).length > 1) this.#ignore(ONLY_CPU, manifest, "the other metrics");
     settings.set("maxReplicas", measured(max, source));
+    if (Object.values(asRecord(behavior)).some((one) => "tolerance" in asRecord(one)))
+      this.#ignore("the default of 10% is used", manifest, "the tolerance");
     const rules = withoutUndefined({
       scaleUp: scalingRulesOf(asRecord(behavior)["scaleUp"]),
       scaleDown: scalingRulesOf(asRecord(behavior)["scaleDown"]),
@@ -378,15 +380,25 @@ class ManifestMerger {
     );
     if (services.size === 0 || services.has(undefined))
       this.#ignore("no service in the traces has their name", manifest, "a destination");
-    const { gateways } = manifest.spec;
+    const { gateways, hosts } = manifest.spec;
     const isInMesh = !Array.isArray(gateways) || gateways.length === 0 || gateways.includes("mesh");
+    const isAddressed = (service: ImportedService): boolean =>
+      !Array.isArray(hosts) ||
+      hosts
+        .map(textOf)
+        .some((host) => /^\*(?:$|.*\.local$)/.test(host) || this.#serviceNamed(host) === service);
     for (const service of services)
       for (const caller of service?.callers.keys() ?? []) {
         const label = this.#model.services.find(({ name }) => name === caller)?.label;
         // Without `mesh`, a route applies only to requests that enter through a gateway.
-        if (isInMesh || label === undefined || /ingress|istio/i.test(label))
+        const isIngress = label === undefined || /ingress|istio/i.test(label);
+        if (isIngress || (isInMesh && isAddressed(service!)))
           this.#mergePolicy(caller, service!, policy, manifest);
-        else this.#ignore(`their \`gateways\` do not cover calls from ${caller}`, manifest);
+        else
+          this.#ignore(
+            `their \`${isInMesh ? "hosts" : "gateways"}\` do not cover calls from ${caller}`,
+            manifest,
+          );
       }
   }
 

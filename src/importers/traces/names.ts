@@ -18,7 +18,7 @@ function sanitize(text: string, fallback: string): string {
 const lettersOf = (index: number): string =>
   (index < 26 ? "" : lettersOf(Math.floor(index / 26))) + String.fromCharCode(97 + (index % 26));
 
-/** Returns the names of which a name could be a node: `a12` is a node of `a` or of `a1`. */
+/** Returns the system names that could produce a node name. For example, `a12` could belong to `a` or to `a1`. */
 const stemsOf = (name: string): string[] =>
   Array.from(/\d*$/.exec(name)![0], (_, at) => name.slice(0, -1 - at));
 

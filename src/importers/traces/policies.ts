@@ -46,7 +46,10 @@ export function markTimeouts(attempts: readonly Request[]): void {
       callTimeOf(one) >= (1 - TIMEOUT_SPREAD) * slowestUs,
   );
   const times = sortedOf(late.map(callTimeOf));
-  if (late.length >= 3 && percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * times[0]!)
+  if (late.length < 3 || percentile(times, 0.75) > (1 + TIMEOUT_SPREAD) * times[0]!) return;
+  // If all calls take about the same time, errors do too. A timeout would leave few successes that take as long.
+  const medianUs = percentile(times, 0.5);
+  if (2 * successes.filter((us) => us >= medianUs).length < late.length)
     for (const attempt of late) attempt.outcome = "timeout";
 }
 
@@ -352,7 +355,7 @@ function deadlineOf(calls: readonly Request[], cut: ReadonlySet<Request>, tolera
 /** Fewer failed calls do not show that an endpoint has a policy of its own. */
 const MIN_OWN_FAILURES = 5;
 
-/** Returns the parts of a policy that are measured for one endpoint of a service, and that calls to another exceed. */
+/** Returns the measured policy settings that are stricter for one endpoint than for another of the same service. */
 export function findStricterPolicies(
   calls: readonly Request[],
   toleranceUs: number,

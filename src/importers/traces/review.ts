@@ -142,7 +142,7 @@ function describeShortfall(system: ImportedSystem, simulated: readonly EndpointT
   });
   return short.length === 0
     ? undefined
-    : `The scenario contradicts the recording, so do not rely on its predictions. It completes fewer requests than the real system did in ${formatList(short)}. Spans are missing, a limit is too low, an error rate is too high, service times include waits, a cycle of calls deadlocks, or the recorded load was above the capacity.`;
+    : `The scenario contradicts the recording, so do not rely on its predictions. It completes fewer requests than the real system did in ${formatList(short)}. Possible causes are missing spans, a limit that is too low, an error rate that is too high, waits in the service times, a deadlock in a cycle of calls, and a recorded load above the capacity.`;
 }
 
 /**

@@ -83,7 +83,7 @@ const MAX_ORPHANS = 0.02;
 const MIN_FALLBACKS = 5;
 
 const DEPENDENT = "calls that depend on each other are drawn independently";
-/** Fewer requests do not show how much the number of their calls varies. */
+/** The minimum number of requests for estimating how much the number of calls varies. */
 const MIN_CHOICES = 100;
 
 const QUORUM =

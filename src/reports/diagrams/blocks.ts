@@ -26,7 +26,7 @@ export function sequenceBlocks(doc: ReportDocument, sequence: RequestSequence, r
   const sentences = [
     `A request that ${doc.link(`starts at ${formatTime(startUs)}`, { ...run, atUs: startUs })} and ${escape(outcome)} after ${formatTime(endUs - startUs)}.`,
     sequence.kind === "successful" &&
-      "It is chosen for the systems that it reaches, so its latency need not be typical.",
+      "It was chosen because it reaches the most systems, so its latency might not be typical.",
     "Times count from its start to the send of a call or the arrival of a response.",
     has("message") && "Messages between replicas can also serve other requests.",
     has("lost") && "A cross marks a message that is dropped.",

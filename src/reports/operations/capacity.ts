@@ -88,8 +88,9 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
   const saturation = unreached
     ? { low: unreached.limit![0], high: unreached.limit![1], run: today }
     : simulated;
-  const drift = ofMajority(searches.map(({ cacheDrift }) => cacheDrift));
-  const unsteady = drift?.bound === "upper" ? drift.reason : ofMajority(searches.map((one) => one.unsteady));
+  const drift = searches.map(({ cacheDrift }) => cacheDrift).find(Boolean);
+  const unsteady =
+    drift?.bound === "upper" ? drift.reason : searches.map((one) => one.unsteady).find(Boolean);
   const limits = searches.map((one) => ({
     ...one,
     ...(unreached && { saturation }),
@@ -156,12 +157,6 @@ function parseGrowth(text: string): Result<Growth, string> {
   return Number(percent) > -100
     ? ok({ rate: Number(percent) / 100, period })
     : err("a growth rate must be above -100%");
-}
-
-/** Returns the first finding, if most seeds have one. */
-function ofMajority<T>(findings: readonly (T | undefined)[]): T | undefined {
-  const found = findings.filter((one) => one !== undefined);
-  return 2 * found.length > findings.length ? found[0] : undefined;
 }
 
 /** Returns bounds that cover those of all seeds, and the run with the lowest load that failed. */

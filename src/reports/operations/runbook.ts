@@ -417,7 +417,7 @@ function mitigationTable(
   const open = rest.filter((one) => !worse.includes(one) && isUndecided(one, baseline));
   const postponed = helpful.slice(0, MAX_MITIGATIONS).filter(({ isPostponed }) => isPostponed);
   return [
-    `${timing} ${helpful.length === 0 ? `None of those tried is shown to help.` : "Those with which more runs recover come first, unless more requests fail. Overlapping intervals are ties."}`,
+    `${timing} ${helpful.length === 0 ? `None of those tried is shown to help.` : "They are ranked by the number of runs that recover, unless they make more requests fail. Overlapping intervals count as ties."}`,
     ...(helpful.length === 0
       ? []
       : table([capitalize(noun), ...columns.map(([, heading]) => heading)], rows)),

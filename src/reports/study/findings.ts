@@ -328,7 +328,7 @@ function notesOf(result: StudyResult): string[] {
           if (status === "met" && isUntested)
             return {
               cell,
-              text: `${columns[at]!.label} held in these runs, but it is not tested whether they have enough requests to show rare failures. A direct limit below 100%, as in metric(availability) > 99.9%, has that test.`,
+              text: `${columns[at]!.label} held in these runs, but the sample may be too small to show rare failures. To check the sample size, use a direct limit below 100%, such as metric(availability) > 99.9%.`,
             };
           if (tooFew !== undefined)
             return {

@@ -274,3 +274,27 @@ describe("a manifest that contradicts the traces", () => {
     expect(notes).toContain("but Deployment reviews has 2");
   });
 });
+
+it("does not apply a route for another host to calls inside the mesh", async () => {
+  const route = routes(`{ timeout: 2s, ${TO_REVIEWS} }`).replace("[reviews]", "[legacy.example.com]");
+  const { at, notes } = await imported([CALM, route]);
+  expect([at(`${POLICY}.deadline`), notes]).toEqual([undefined, expect.stringContaining("their `hosts`")]);
+});
+
+it("takes a probe from a later version if the first has none", async () => {
+  const versions =
+    deployment("reviews-v1", "replicas: 1") +
+    deployment("reviews-v2", "replicas: 1", "readinessProbe: { periodSeconds: 3 }");
+  expect((await imported([CALM, versions])).at("services.reviews-shop.readinessProbe.interval")).toBe("3s");
+});
+
+it("gives an autoscaler with an empty list of metrics the default target, and says that it ignores a tolerance", async () => {
+  const autoscaler = autoscalerOf("reviews", 1, 4).replace(
+    "minReplicas",
+    "metrics: [], behavior: { scaleUp: { tolerance: 0.05 } }, minReplicas",
+  );
+  const workload = deployment("reviews", "replicas: 1", "resources: { requests: { cpu: 1 } }");
+  const { at, notes } = await imported([CALM, workload + autoscaler]);
+  expect(at("services.reviews-shop.autoscale.target")).toBe("80%");
+  expect(notes).toContain("the tolerance");
+});

@@ -1070,3 +1070,24 @@ it("says which services it renames", async () => {
   const { notes } = await importedSpans(traces(50, 5, (t) => around(db(t, t + 10, { service: "web1" }))));
   expect(notes).toContain("Renamed web1 to web1-b");
 });
+
+it.each([
+  ["a gRPC status about the request", { "rpc.grpc.status_code": 5 }, "lower bounds are"],
+  ["an error that only the caller records", {}, "never fired"],
+])("takes %s for no timeout, although all calls take about as long", async (_, attributes, evidence) => {
+  const { text } = await importedSpans(
+    traces(1_000, 5, (t, __, random) => {
+      const server = db(t, t + 18 + 4 * random());
+      const client = random() < 0.1 ? { attributes, error: "bad" } : {};
+      return web(t - 2, server.to + 2, [call("web", server, client)]);
+    }),
+  );
+  expect(text).toMatch(new RegExp(`timeout: 30s.* # assumed: ${evidence}`));
+});
+
+it("keeps routes apart that differ only in a late segment", async () => {
+  const { at } = await importedSpans(
+    traces(100, 5, (t, index) => db(t, t + 10, { name: `GET /a/b/c/d/e/${index % 2 === 0 ? "f" : "g"}` })),
+  );
+  expect(Object.keys(at("services.db.endpoints") as object)).toEqual(["get-a-b-c-d-e-f", "get-a-b-c-d-e-g"]);
+});

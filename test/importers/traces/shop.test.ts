@@ -157,3 +157,31 @@ it("warns about an assumption whose setting does not exist", async () => {
     warningsOf(open(text.replace("  services.catalog.concurrency", "  services.katalog.concurrency"))).join(),
   ).toContain("`services.katalog.concurrency`, which the scenario does not set");
 });
+
+it("ranks assumptions by the size of their effect on the capacity", async () => {
+  // Each service has 10 ms of work, so the alternatives allow 400, 100 and 200 requests per second.
+  const text = `lightcone: 2
+title: Chain
+services:
+  a: { concurrency: 8, endpoints: { get: [{ serviceTime: 10ms }] } }
+  b: { concurrency: 8, endpoints: { get: [{ serviceTime: 10ms }] } }
+  c: { concurrency: 8, endpoints: { get: [{ serviceTime: 10ms }] } }
+  front: { concurrency: 10000, endpoints: { get: [a, b, c] } }
+clients: { users: { calls: front, rate: 5000/s } }
+run: { until: 1s }
+assumptions:
+  services.a.concurrency: { value: 8, alternative: 4 }
+  services.b.concurrency: { value: 8, alternative: 1 }
+  services.c.concurrency: { value: 8, alternative: 2 }`;
+  const ranking = new AssumptionRanking();
+  await runExperiment(
+    ranking,
+    createInlineExecutor(assumptionJobs({ file: "s.yaml", text, set: [] }), () => 0),
+  );
+  expect(ranking.result!.important).toEqual(
+    Object.entries({ b: 100, c: 200, a: 400 }).map(([name, capacity]) => [
+      `services.${name}.concurrency`,
+      `the capacity goes from 800/s to ${capacity}/s`,
+    ]),
+  );
+});
