@@ -2,6 +2,7 @@ import { expect } from "vitest";
 import { renderSVG } from "uqr";
 import { study } from "../../src/index.ts";
 import { generatedRunHash } from "../../src/ui/run/worker-pool/run-source.ts";
+import { courseHash } from "../../src/ui/views/courses/course-file.ts";
 import { ENGINE } from "../../src/scenario/index.ts";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { clickWhenPresent, waitForRun, until, fingerprintOf } from "./run-page-steps.ts";
@@ -38,6 +39,18 @@ browserTest("a study computes the same result as Node, and a cell opens its runs
   await cell.and(page.locator(":focus")).waitFor();
   expect(page.url()).toContain("seeds=3");
   expect(problems).toEqual([]);
+});
+
+browserTest("a study in a course links to the next step", async ({ openPage }) => {
+  const steps = [
+    { lesson: "#/study/studies/checkout", title: "Checkout" },
+    { lesson: "consistency/cp-partition" },
+  ];
+  const { page, problems } = await openPage(await courseHash({ title: "Design", steps }));
+  await page.getByRole("link", { name: "Checkout" }).first().click();
+  await page.getByRole("link", { name: /^Next: / }).click();
+  await waitForRun(page);
+  expect([page.url().includes("cp-partition"), problems]).toEqual([true, []]);
 });
 
 browserTest("a teacher's own study opens with the same result in a fresh profile", async ({ openPage }) => {

@@ -428,7 +428,7 @@ it("says that a ratio of counts is not tested for its sample size", async () => 
   const { notes } = await run(
     "\n  seeds: 3\n  require: metric(operations-fail) / metric(operations-ok) < 0.00001",
   );
-  expect(notes.join()).toContain("not tested whether they have enough requests");
+  expect(notes.join()).toContain("the sample may be too small to show rare failures");
 });
 
 it("does not call a setting ineffective if its results are only lower bounds", async () => {
@@ -1099,6 +1099,28 @@ run: { until: 11s }`,
       systemOf(`cache: { program: cache, calls: db }, ${DB}`, "calls: cache, keys: 50000, mix: { read: 1 }"),
     );
     expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], []]);
+  });
+});
+
+describe("counts of an outage that outlasts the run", () => {
+  // The requests of the second from 8.5 s are lost, and time out after the run's end.
+  const systemOf = (maxAttempts: number): string => `
+services: { api: { concurrency: 100, serviceTime: 10ms } }
+clients:
+  users: { calls: api, rate: 100/s, arrivals: constant, mix: { read: 1 }, policy: { timeout: 2s, retry: { maxAttempts: ${maxAttempts} } } }
+faults: [{ at: 8500ms, crash: api, for: 1s }]
+run: { until: 10s }`;
+
+  it.each([
+    ["operations-fail from 8s to 10s) == 0", 1, "missed", 100],
+    ["operations-fail) < 10", 1, "missed", 100],
+    ["operations-ok from 8s to 10s) > 150", 3, "met", 200],
+    ["requests-retried) < 10", 3, "unknown", 0],
+  ])("metric(%s with %i attempts is %s", async (condition, maxAttempts, status, count) => {
+    const [outcome] = column(
+      await run(`\n  seeds: 3\n  require: metric(${condition}`, systemOf(maxAttempts)),
+    );
+    expect([outcome!.status, Math.round(outcome!.estimate!.value / 10) * 10]).toEqual([status, count]);
   });
 });
 

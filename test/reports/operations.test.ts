@@ -458,6 +458,18 @@ run: { until: 30s }`,
     expect(text).toMatch(/db1.* \(design: two\)/);
   });
 
+  it.each(["0/s", "1/min"])("does not call a crash harmless at a load of %s", async (rate) => {
+    const text = await textOf(
+      "runbook",
+      `services: { api: { serviceTime: 10ms } }
+clients: { users: { calls: api, rate: ${rate}, arrivals: constant } }
+faults: [{ at: 5s, crash: api1 }]
+run: { until: 20s }`,
+    );
+    expect(text).toContain("none is known to cause significant harm");
+    expect(text).toContain("The run has only 0 requests");
+  });
+
   it("says what to add to a scenario without a fault or a load", async () => {
     await expect(textOf("runbook", shop(""))).rejects.toThrow("add one to `faults`");
     await expect(

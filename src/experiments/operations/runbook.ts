@@ -51,6 +51,8 @@ export interface FailureStudy extends IsolatedFailure {
   /** Undefined if the failure had no effect. */
   readonly onsetUs: number | undefined;
   readonly untilUs: number;
+  /** The number of requests that clients sent in the run. */
+  readonly requests: number;
   /** The significant harms that the failure adds to those of a normal run. */
   readonly harms: readonly Harm[];
   /** The significant harms of the normal run. */
@@ -210,7 +212,10 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
   if (!sampled.ok) return sampled;
   const { untilUs } = failing.value;
   const run = runToEnd(sampled.value, seed);
-  const { recovery, diagnosis, exceededLimit } = run.result({ diagnoses: true, acceptsOutage: true });
+  const { recovery, diagnosis, exceededLimit, operations } = run.result({
+    diagnoses: true,
+    acceptsOutage: true,
+  });
   const { impact, yardstick } = measureImpact(failing.value, seed);
   const usual = measureImpact(normal.value, seed, yardstick).impact;
   const harms = harmsOf(impact).filter(
@@ -235,6 +240,7 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     ...failure,
     onsetUs,
     untilUs,
+    requests: operations.invoke,
     harms,
     normalHarms: harmsOf(usual),
     symptoms: symptoms.value,

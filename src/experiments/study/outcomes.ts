@@ -140,8 +140,14 @@ function withLongRuns(
         failed,
       );
     // An event can be attributed to an early request, although it occurs later.
-    const delayed =
-      criterion.limit === 0 ? observations.findIndex(({ verdict }) => verdict === "invalid") : -1;
+    const isCountOfIncident = hasIncident === true && !isAverage(criterion) && !criterion.isHigherBetter;
+    const delayed = observations.findIndex(
+      ({ verdict, value }, at) =>
+        verdict === "invalid" &&
+        (criterion.limit === 0 ||
+          // The steady count, with a margin for its noise, does not explain the total.
+          (isCountOfIncident && value! - 2 * LONG_RUN_FACTOR * later[at]!.value! > criterion.limit!)),
+    );
     if (delayed >= 0)
       return undecided(
         `it holds at first, but not in ${run}, where ${observations[delayed]!.evidence!}`,

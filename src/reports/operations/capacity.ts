@@ -272,6 +272,10 @@ function compareWithEstimate(
     return [
       `The simulated limit is slightly ${from > high ? "below" : "above"} the first estimated limit: ${estimate}.`,
     ];
+  if (low === 0)
+    return [
+      `The simulation gives only an upper bound, which agrees with the first estimated limit: ${estimate}.`,
+    ];
   const isSame = (bottleneck ?? first.system) === first.system;
   return [`The simulation confirms the ${isSame ? "" : "load of the "}first estimated limit: ${estimate}.`];
 }

@@ -37,6 +37,8 @@ interface Entry {
 }
 
 const SEEDS = 5;
+/** With fewer requests in a run, a failure can look harmless because none of them meets it. */
+const MIN_REQUESTS = 30;
 const MAX_ENTRIES = 8;
 const MAX_SYMPTOMS = 6;
 const MAX_MITIGATIONS = 5;
@@ -92,7 +94,7 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
         .slice(0, MAX_ENTRIES)
         .map(
           (one) =>
-            `${doc.link(capitalize(one.name), runOf(one))} does no significant harm within the run, but may later. ${escape(describeRecovery(one))}`,
+            `${doc.link(capitalize(one.name), runOf(one))} does no significant harm within the run, but may later. ${one.requests < MIN_REQUESTS ? `The run has only ${pluralize(one.requests, "request")}.` : escape(describeRecovery(one))}`,
         ),
       ...named("Also inconclusive", open.slice(MAX_ENTRIES)),
       ...named("Harmful too, but not analyzed", harmful.slice(MAX_ENTRIES)),
@@ -114,8 +116,9 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
 }
 
 /** Returns whether a failure can cause harm after the end of its run. */
-const isOpen = ({ recovery, onsetUs }: FailureStudy): boolean =>
-  onsetUs !== undefined && recovery !== undefined && recovery.kind !== "recovered";
+const isOpen = ({ recovery, onsetUs, requests }: FailureStudy): boolean =>
+  requests < MIN_REQUESTS ||
+  (onsetUs !== undefined && recovery !== undefined && recovery.kind !== "recovered");
 
 const isLasting = ({ recovery }: FailureStudy): boolean => recovery?.kind === "not-recovered";
 

@@ -8,11 +8,11 @@ import { tradeOffsOf, type Panel, type Rating, type TradeOffs } from "./trade-of
 
 /** A shape, as a path relative to its center, repeats the color of each rating. `wash` is the opacity behind a cell. */
 const RATINGS: Readonly<Record<Rating, { tone: Tone; shape: string; label: string; wash?: number }>> = {
-  best: { tone: "ok", shape: "m-4 0l3 3l5-7", label: "Best, or within the noise" },
+  best: { tone: "ok", shape: "m-4 0l3 3l5-7", label: "Best, or as good" },
   worse: { tone: "retry", shape: "m-4-3h8l-4 7z", label: "Worse than the best", wash: 0.13 },
   missed: { tone: "fault", shape: "m-4-4l8 8m0-8l-8 8", label: "Requirement missed", wash: 0.3 },
   undecided: { tone: "blue", shape: "m0-4l4 4l-4 4l-4-4z", label: "Requirement undecided" },
-  unranked: { tone: "muted", shape: "m-3 0h6", label: "Not ranked" },
+  unranked: { tone: "muted", shape: "m-3 0h6", label: "Too uncertain to rank" },
 };
 
 const LINE = 14;

@@ -235,7 +235,7 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
       met: () => `The worst run has ${formatObservation(column, observations[worst]!)}.`,
       missed: () =>
         isBinary(column)
-          ? `With seed ${worst + 1}, ${evidence!}.`
+          ? `With seed ${worst + 1}, ${evidence!.replace("metric(recovered) is 0", "the system does not recover")}.`
           : `${outcome.estimate === undefined ? "It has" : "It is"} ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
       borderline: () =>
         `It is ${measured}, ${outcome.estimate?.value === Infinity ? "but other runs meet" : "within the noise of"} the limit. More seeds or longer runs may decide it.`,

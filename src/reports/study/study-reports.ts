@@ -235,6 +235,8 @@ function argumentsOf(
       return `Good, because it meets the requirement ${escape(columnLabel(result, column))}, with ${value}${order === "worse" ? `, although that is ${versus}` : ""}.`;
     if (order === "worse")
       return `${outcome.status === "met" ? "Neutral" : "Bad"}, because ${label} is ${value}, which is ${versus}${outcome.status === "met" ? " but meets the requirement" : ""}.`;
+    if (outcome.versusBest === undefined && outcome.estimate !== undefined && orders.includes("noise"))
+      return `Neutral, because ${label} is ${value}, which is within the noise of another option.`;
     return order === "noise" ? `Neutral, because ${label} is ${value}, which is ${versus}.` : [];
   });
   const own = risks.filter((risk) => risk.candidate === candidate);

@@ -1,4 +1,4 @@
-import { pluralize, countLeading, formatDuration, sum, valueAt } from "../../base/index.ts";
+import { pluralize, countLeading, formatDuration, groupDigits, sum, valueAt } from "../../base/index.ts";
 import { stepAt, type Node } from "../../runtime/index.ts";
 import {
   estimateOmission,
@@ -44,6 +44,8 @@ const LATENCY = /^((?:read-|write-|cas-)?latency) (.+)$/;
 const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyBreakdownMetrics.map(({ name }) => name));
 const AVAILABILITY = "availability";
 const ERROR_RATE = "error-rate";
+/** Matches the other metrics that select client requests by their start, and depend on how they end. */
+const OUTCOME_METRIC = /^(?:(?:operations|reads|writes|cas)-(?:ok|fail|info)|degraded-rate)$/;
 
 interface ObjectiveValue {
   /** The metric's value, in the metric's unit. */
@@ -138,6 +140,8 @@ export function objectiveValue(
     };
   if (request.name === ERROR_BUDGET) return worstErrorBudget(bounded, run);
   if (request.name === ERROR_RATE) return errorRate(request, bounded, run);
+  if (OUTCOME_METRIC.test(request.name))
+    return { value: computeMetric(startedInRun(request, run), followUp(run, request).view) };
   if (!isLatencyMetric(request.name) && request.name !== AVAILABILITY)
     return { value: computeMetric(request, run) };
   const { min, max } = countDiscarded(request, run);
@@ -193,6 +197,14 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
 }
 
 /**
+ * Restricts a metric to the requests that started in a run. Clients keep sending while `followUp` simulates past its
+ * end. A run without a history needs no filter, because its counters do not include those requests.
+ */
+function startedInRun(request: MetricRequest, run: RunView): MetricRequest {
+  return run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
+}
+
+/**
  * Returns the value of a latency or availability metric.
  *
  * @param discards - The number of requests whose message a queue or stream acknowledged and later discarded. Their
@@ -208,11 +220,7 @@ function valueOfRequests(
   const [, family = "latency", statistic = "mean"] = LATENCY.exec(request.name) ?? [];
   const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
-
-  // To learn the outcomes of requests in flight, `followUp` may have simulated past the end of the run. Clients kept
-  // sending during that extra time, so exclude the requests that started after the original end. A run without a
-  // history needs no filter, because its counters do not include those requests.
-  const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
+  const started = startedInRun(request, run);
   const tail = { ...started, name: `${family} p99` };
   const coverage = computeCoverage(tail, view)!;
   const { requests, covered, inFlight } = coverage;
@@ -259,7 +267,7 @@ function valueOfRequests(
     const rank = fraction * (covered + unserved) - 1e-9;
     return { ...measured, value: computeQuantile(tail, Math.max(0, rank / covered), view) };
   }
-  const formatCount = (count: number): string => `${count} of ${pluralize(requests, "request")}`;
+  const formatCount = (count: number): string => `${groupDigits(count)} of ${pluralize(requests, "request")}`;
   const unbounded = {
     ...measured,
     value: Infinity,
