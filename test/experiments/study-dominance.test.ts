@@ -24,3 +24,25 @@ study:
 `);
   expect(candidates[1]!.dominatedBy).toEqual(dominatedBy);
 });
+
+it.each([
+  ["{ run.until: 20s }", "{}", []],
+  ["{}", "{ b: { faults: [{ at: 1s, crash: api, for: 100ms }] } }", []],
+  ["{ services.api.concurrency: 9 }", "{ b: { faults: [{ at: 1s, crash: api, for: 100ms }] } }", ["b"]],
+])(
+  "a candidate %s with the overrides %s dominates only as another design",
+  async (b, overrides, dominatedBy) => {
+    const { candidates, headline } = await study(`lightcone: 2
+title: Test
+services: { api: { concurrency: 8, serviceTime: 10ms } }
+clients: { users: { calls: api, rate: 50/s, policy: { timeout: 200ms } } }
+run: { until: 5s }
+study:
+  seeds: 3
+  candidates: { a: {}, b: ${b} }
+  scenarios: { crash: { faults: [{ at: 1s, crash: api, for: 2s }], overrides: ${overrides}, maximize: availability } }
+`);
+    expect(candidates[0]!.dominatedBy).toEqual(dominatedBy);
+    expect(headline.includes("under different conditions")).toBe(dominatedBy.length > 0);
+  },
+);

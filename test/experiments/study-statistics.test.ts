@@ -15,7 +15,11 @@ function analyze(values: readonly (readonly (readonly number[])[])[], limit?: nu
   const plan: StudyPlan = {
     title: "Test",
     seeds: values[0]![0]!.length,
-    candidates: values.map((_, index) => ({ name: String(index), set: [], isAsWritten: false })),
+    candidates: values.map((_, index) => ({
+      name: String(index),
+      set: [["design", String(index)]],
+      isAsWritten: false,
+    })),
     scenarios: [{ name: "normal", variants: [], criteria, evaluation: [], maximized: [] }],
     cells: values.map(() => [{ set: [], perturbations: [] }]),
     warnings: [],

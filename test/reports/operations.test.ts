@@ -216,6 +216,27 @@ run: { until: 5s }`,
     expectToContain(text, /the network link of s saturates .*?at (\S+) to (\S+) req\/s/, 49.9);
   });
 
+  it("leaves the first think time out of the rate of closed-loop clients, and brackets their limit", async () => {
+    const text = await textOf(
+      "capacity",
+      `services: { api: { concurrency: 8, serviceTime: 100ms } }
+clients: { users: { calls: api, count: 10, thinkTime: 1s, policy: { timeout: 5s } } }
+network: { latency: 0ms }
+run: { until: 10s }`,
+    );
+    // Each client sends 1 / 1.1 requests per second, and has 90% of that when 97.8 clients share 80 per second.
+    expect(text).toMatch(/With 9\.(?:0\d|1) req\/s today/);
+    expectToContain(text, /saturates at (\S+) to (\S+) ×/, 9.78);
+  });
+
+  it("counts the spare replicas that the scenario starts", async () => {
+    const text = await textOf(
+      "capacity",
+      `${small(API.replace("{", "{ replicas: 3, initiallyDown: 2,"), users("15/s, target: random"))}faults: [{ at: 100ms, restart: [api2, api3] }]`,
+    );
+    expect(text).toContain("| api (concurrency) | 50% | 30 req/s |");
+  });
+
   it("grows closed-loop clients in number", async () => {
     // Each client holds a slot for 200 ms of every 2 s, so 20 clients fill 2 slots.
     const text = await textOf("capacity", small(API, "users: { calls: api, count: 5, thinkTime: 1800ms }"));

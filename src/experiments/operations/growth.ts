@@ -16,6 +16,7 @@ import {
   measureSlos,
   peakRate,
   sizePathOf,
+  sparesOf,
   systemsOf,
   valueAtPath,
   withSimulatedValues,
@@ -28,6 +29,7 @@ import {
 } from "../../scenario/index.ts";
 import { faultCandidates, removalOf } from "../counterfactuals/candidates.ts";
 import { CONFIDENCE } from "../experiment.ts";
+import { meanUs } from "../../kernel/index.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { outcomesByOperation, type OperationOutcomes } from "../operation-outcomes.ts";
@@ -191,6 +193,21 @@ function durationUs({ untilUs }: Scenario, perSecond: number, stretch = 1): numb
   );
 }
 
+/** Returns the settings with which the spare replicas of services that a `restart` starts run from the beginning. */
+function withStartedSpares({ document }: Scenario): SweepSet {
+  const started = new Set(
+    document.faults.flatMap((fault) => ("restart" in fault && !fault.disabled ? fault.restart : [])),
+  );
+  return systemsOf(document).flatMap((system): SweepSet => {
+    const spares = sparesOf(system);
+    const down = started.has(system.name ?? "") ? [] : spares.filter((name) => !started.has(name));
+    // The spares of a store are not members of its cluster yet.
+    return down.length === spares.length || system.program.display.kind === "store"
+      ? []
+      : [[formatPath([...system.path, "initiallyDown"]), JSON.stringify(down)]];
+  });
+}
+
 function cachesOf({ document }: Scenario) {
   return systemsOf(document).flatMap(({ name = "", optionsAt, program, settings }) => {
     const initialEntries = program.forwarding?.initialEntries?.(settings.options);
@@ -259,6 +276,7 @@ function planGrowth(
       (path) => [path, "true"] as const,
     ),
     ...removalOf(faultCandidates(scenario, seed)),
+    ...withStartedSpares(scenario),
     ...withoutTimedRules(scenario),
     ...leaking.map(
       ({ optionsAt }) => [formatPath([...optionsAt, "memory", "leakPerRequest"]), "0B"] as const,
@@ -276,9 +294,17 @@ function planGrowth(
   const groups = groupsOf(scenario);
   const hasClosedLoop = groups.some(({ perSecond }) => perSecond === undefined);
   const configured = sum(groups.map(({ perSecond = 0 }) => perSecond));
-  const untilUs = durationUs(scenario, configured || MIN_REQUESTS / (scenario.untilUs / 1e6));
+  // A closed-loop client sends at most one request per think time.
+  const most = sum(
+    groups.map(({ count, workload }) => {
+      const { thinkTime } = workload as Load;
+      return thinkTime === undefined ? 0 : (1e6 * count) / meanUs(thinkTime);
+    }),
+  );
+  const untilUs = durationUs(scenario, configured || Math.min(most, MIN_REQUESTS / (scenario.untilUs / 1e6)));
+  const requestRate = `request-rate from ${formatDuration(untilUs / 2)}`;
   const load = loadSettings(scenario, 1, untilUs);
-  const metrics = ["request-rate", "offered-load", ...scaled.flatMap(({ reading }) => reading?.[0] ?? [])];
+  const metrics = [requestRate, "offered-load", ...scaled.flatMap(({ reading }) => reading?.[0] ?? [])];
   const initial = parseVariant(source, [...steady, ...load, ...measuring([])]);
   const full = parseVariant(source, [...common, ...load, ...measuring(metrics)]);
   if (!initial.ok) return initial;
@@ -297,7 +323,8 @@ function planGrowth(
     return { run, estimate: withSimulatedValues(estimateCapacity(one), run.cluster, !run.exceededLimit) };
   });
   const { run, estimate } = atFull!;
-  const measured = run.result({ omitsRecovery: true }).metrics;
+  const result = run.result({ omitsRecovery: true });
+  const measured = result.metrics;
   const resources = limitsOf(estimate, estimateCapacity(initial.value), atLight!.estimate, lightFactor);
   const bySystem = Map.groupBy(resources, ({ system }) => system);
   const stuck = scaled.filter(({ name, reading }) => {
@@ -313,7 +340,7 @@ function planGrowth(
     common,
     today: [...common, ...load, ...measuring([]).slice(0, 1)],
     untilUs,
-    rate: hasClosedLoop ? (measured["request-rate"] ?? 0) : configured,
+    rate: hasClosedLoop ? (measured[namesOf(result, "request-rate")[0]!] ?? 0) : configured,
     hasClosedLoop,
     hasVaryingLoad: groups.some(({ isVarying }) => isVarying),
     addsPeaks: groups.filter(({ isVarying }) => isVarying).length > 1,
@@ -588,24 +615,32 @@ class LoadSearch {
   }
 
   #isSaturated(probe: Probe, light: Probe): boolean {
-    const { result, factor, isFallingBehind } = probe;
+    const { result, isFallingBehind } = probe;
     if (hasFailingOperation(probe, light, 3)) return true;
     if (isFallingBehind || skippedFraction(result) > skippedFraction(light.result) + MIN_SKIPPED) return true;
+    const [now, usual] = [result, light.result].map((one) => namesOf(one, "availability").slice(1));
+    return (
+      now!.some((name, index) => isShedding(result, name, light.result.metrics[usual![index]!] ?? 0)) ||
+      this.#slowsClients(probe, light, 3)
+    );
+  }
+
+  /**
+   * Returns whether the clients of a closed-loop group each have clearly less throughput than at a light load.
+   *
+   * @param errors - The number of standard errors that the loss must exceed.
+   */
+  #slowsClients(probe: Probe, light: Probe, errors: number): boolean {
     return this.#groups.some(({ perSecond, count }, index) => {
-      const [availability, goodput] = ["availability", "goodput"].map((name) =>
-        [result, light.result].map((one) => namesOf(one, name)[index + 1]!),
-      );
-      if (isShedding(result, availability![0]!, light.result.metrics[availability![1]!] ?? 0)) return true;
       if (perSecond !== undefined) return false;
-      const clients = (at: number): number => Math.max(1, Math.round(at * count));
-      const [served, normal] = [result.metrics[goodput![0]!] ?? 0, light.result.metrics[goodput![1]!] ?? 0];
-      // Allow for three standard errors of the two counts.
-      const counts = [result.coverage[availability![0]!], light.result.coverage[availability![1]!]];
-      const noise = 3 * Math.sqrt(sum(counts.map((one) => 1 / (one?.covered ?? 0))));
-      return (
-        served / clients(factor) <
-        (Math.min(MIN_CLOSED_LOOP_SHARE, 1 - noise) * normal) / clients(light.factor)
-      );
+      const [now, usual] = [probe, light].map(({ result, factor }) => ({
+        perClient:
+          (result.metrics[namesOf(result, "goodput")[index + 1]!] ?? 0) /
+          Math.max(1, Math.round(factor * count)),
+        requests: result.coverage[namesOf(result, "availability")[index + 1]!]?.covered ?? 0,
+      }));
+      const noise = errors && errors * Math.sqrt(1 / now!.requests + 1 / usual!.requests);
+      return now!.perClient < Math.min(MIN_CLOSED_LOOP_SHARE, 1 - noise) * usual!.perClient;
     });
   }
 
@@ -613,7 +648,7 @@ class LoadSearch {
   #sustained(probe: Probe, light: Probe): number {
     const { factor, result, hasLargeBacklog } = probe;
     if (hasFailingOperation(probe, light, 1)) return 0;
-    if (this.#plan.hasClosedLoop) return factor;
+    if (this.#plan.hasClosedLoop) return this.#slowsClients(probe, light, 0) ? 0 : factor;
     if (hasLargeBacklog) return 0;
     const offered = factor * this.#plan.rate;
     // Errors that also occur at a light load are not due to a lack of capacity.

@@ -9,6 +9,7 @@ import {
   type Run,
   type Scenario,
 } from "../../scenario/index.ts";
+import type { Distribution } from "../../kernel/index.ts";
 import { hasLoad } from "../mitigations/jobs.ts";
 import { whyShortForRequests } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
@@ -18,7 +19,7 @@ export type Parsed<T> = Result<T, readonly InputError[]>;
 /** The settings of a client group that determine its load. Rates are per microsecond. */
 export interface Load {
   readonly rate?: number | RateCurve;
-  readonly thinkTime?: unknown;
+  readonly thinkTime?: Distribution;
   readonly from?: number;
   readonly until?: number;
   readonly maxOperations?: number;

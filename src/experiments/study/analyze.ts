@@ -1,5 +1,5 @@
 /** Derives a study's matrix, Pareto front, sensitivity points and trade-off points from its runs. */
-import { mean, sum } from "../../base/index.ts";
+import { isDeepEqual, mean, sum } from "../../base/index.ts";
 import { worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { SampleMean } from "../statistics/sample-mean.ts";
 import { checkVerdictsOf } from "./checks.ts";
@@ -126,6 +126,7 @@ export function analyzeStudy(
     cells[candidate]!.some(({ runs }) => runs.every(({ growingBacklog }) => growingBacklog !== undefined));
   const served = cells.map((row) => row.map(({ runs }) => servedRateOf(runs)));
   const dominates = (one: number, other: number): boolean =>
+    areComparable(plan, one, other) &&
     !isUnsettled[one]! &&
     // A design that falls further and further behind is not better than one that keeps up.
     (!isFallingBehind(one) || isFallingBehind(other)) &&
@@ -211,6 +212,19 @@ export function analyzeStudy(
   );
   const seeds = cells[0]![0]!.runs.length;
   return { plan, seeds, confidence, columns, candidates, points: [...decisions, ...settings] };
+}
+
+/** Returns whether two candidates differ in their designs, and have runs of the same length. */
+function areComparable({ candidates, scenarios }: StudyPlan, one: number, other: number): boolean {
+  const [a, b] = [candidates[one]!, candidates[other]!];
+  const isSame = (a.isAsWritten && b.isAsWritten) || isDeepEqual(a.set, b.set);
+  return (
+    !isSame &&
+    scenarios.every(({ variants }) => {
+      const own = variants.filter((variant) => [a, b].some(({ name }) => variant.candidates.includes(name)));
+      return own.every(({ untilUs }) => untilUs === own[0]!.untilUs);
+    })
+  );
 }
 
 /** Returns the requests per run and unit of time that succeeded without a degraded response or a lost message. */

@@ -164,7 +164,7 @@ function withLongRuns(
     later.every(({ verdict, isUnconfirmed }) => verdict === "valid" || (isUnconfirmed && differs && isBetter))
   )
     return undecided(
-      `it is missed at first, but not from ${formatTime(later[0]!.fromUs)} on in ${run}. To exclude the warm-up, give the metric a \`from\`. To test the warm-up, give it a \`to\``,
+      `it is missed at first, but not from ${formatTime(later[0]!.fromUs)} on in ${run}. The cause can be noise or a warm-up. To exclude a warm-up, give the metric a \`from\`. To test it, give the metric a \`to\``,
     );
   return differs && isBetter && transient !== undefined
     ? undecided(`it is missed, but is still improving in ${run}: ${transient}`)

@@ -272,10 +272,8 @@ function compareWithEstimate(
     return [
       `The simulated limit is slightly ${from > high ? "below" : "above"} the first estimated limit: ${estimate}.`,
     ];
-  if (low === 0)
-    return [
-      `The simulation gives only an upper bound, which agrees with the first estimated limit: ${estimate}.`,
-    ];
+  if (2 * low < high)
+    return [`The simulation gives only a wide range, which contains the first estimated limit: ${estimate}.`];
   const isSame = (bottleneck ?? first.system) === first.system;
   return [`The simulation confirms the ${isSame ? "" : "load of the "}first estimated limit: ${estimate}.`];
 }

@@ -123,23 +123,31 @@ function conclude(
   };
 }
 
-function summarizeFront({ candidates, seeds }: StudyResult): string {
+function summarizeFront({ candidates, seeds, plan }: StudyResult): string {
   if (candidates.length < 2 || seeds < MIN_COMPARED_SEEDS)
     return `A study of ${pluralize(candidates.length, "candidate")}, without requirements.`;
   const front = candidates.filter(({ dominatedBy }) => dominatedBy.length === 0);
   return front.length === 1
-    ? `Only ${quote(front[0]!)} is on the Pareto front.`
+    ? `Only ${quote(front[0]!)} is on the Pareto front${plan.scenarios.some(({ variants }) => variants.length > 1) ? ", but the candidates ran under different conditions" : ""}.`
     : `No single winner: ${front.length} of ${candidates.length} candidates are on the Pareto front.`;
 }
 
-function describeFront({ candidates, seeds }: StudyResult): string[] {
+function describeFront({ candidates, seeds, plan }: StudyResult): string[] {
   if (candidates.length < 2 || seeds < MIN_COMPARED_SEEDS) return [];
   const front = candidates.filter(({ dominatedBy }) => dominatedBy.length === 0);
   return [
     `On the Pareto front: ${formatWordList(front.map((one) => quote(one) + flawOf(one)))}. No other candidate is shown to be better in one criterion and as good in the rest.`,
     ...candidates
       .filter((one) => !front.includes(one))
-      .map((one) => `${quote(one)} is dominated by ${listOf(one.dominatedBy.map((name) => ({ name })))}.`),
+      .map((one) => {
+        const isConfounded = plan.scenarios.some(
+          ({ variants }) =>
+            !variants.some((variant) =>
+              [one.name, ...one.dominatedBy].every((name) => variant.candidates.includes(name)),
+            ),
+        );
+        return `${quote(one)} is dominated by ${listOf(one.dominatedBy.map((name) => ({ name })))}${isConfounded ? ", but they ran under different conditions" : ""}.`;
+      }),
   ];
 }
 
@@ -176,7 +184,7 @@ function describePoint(result: StudyResult, point: SensitivityPoint): PointFindi
     title:
       point.kind === "setting"
         ? `Increasing ${point.setting}${candidates.length === 1 ? "" : ` in ${own}`}`
-        : `${own} instead of ${quote(candidates[point.reference]!)} (${formatList(point.settings)})`,
+        : `${own} instead of ${quote(candidates[point.reference]!)} (${formatList(point.settings) || "the same settings"})`,
     // Two requirements can limit the same metric.
     effects: [
       ...Array.from(Map.groupBy(effects, ({ text }) => text).values(), ([first]) => first!),
