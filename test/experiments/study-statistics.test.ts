@@ -17,7 +17,8 @@ function analyze(values: readonly (readonly (readonly number[])[])[], limit?: nu
     seeds: values[0]![0]!.length,
     candidates: values.map((_, index) => ({
       name: String(index),
-      set: [["design", String(index)]],
+      set: [],
+      changes: [["design", String(index)]],
       isAsWritten: false,
     })),
     scenarios: [{ name: "normal", variants: [], criteria, evaluation: [], maximized: [] }],

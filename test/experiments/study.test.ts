@@ -1124,6 +1124,27 @@ run: { until: 10s }`;
   });
 });
 
+it("lists a requirement that a setting breaks, although the runs vary too much for a significant effect", async () => {
+  const { risks } = await run(
+    "\n  require: metric(availability) > 99%\n  sensitivity: [services.api.replicas]",
+    `
+services: { api: { replicas: 2, concurrency: 1, serviceTime: exponential(20ms) } }
+clients: { users: { calls: api, rate: 48/s, target: random, policy: { timeout: 400ms, retry: { maxAttempts: 3 } } } }
+run: { until: 10s }`,
+  );
+  expect(risks.map(({ text }) => text).join()).toMatch(/(missed|borderline) if services.api.replicas is 1/);
+});
+
+it("does not attribute an effect to a setting that restates the scenario's value", async () => {
+  const { sensitivityPoints } = await run(
+    "\n  seeds: 3\n  candidates: { today: { services.api.concurrency: 4 }, fast: { services.api.serviceTime: 1ms } }\n  minimize: latency mean",
+    "\nservices: { api: { concurrency: 4, serviceTime: 20ms } }\nclients: { users: { calls: api, rate: 20/s } }\nrun: { until: 5s }",
+  );
+  expect(sensitivityPoints.map(({ title }) => title)).toEqual([
+    '"fast" instead of "today" (services.api.serviceTime)',
+  ]);
+});
+
 it("warns that closed-loop clients make a slow design look cheap", async () => {
   const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
   expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");

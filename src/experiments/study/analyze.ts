@@ -68,7 +68,17 @@ export type SensitivityPoint = {
 } &
   /** `isUndecided` is set if the runs cannot tell how the setting affects some criterion. */
   (
-    | { readonly kind: "setting"; readonly setting: string; readonly isUndecided: boolean }
+    | {
+        readonly kind: "setting";
+        readonly setting: string;
+        readonly isUndecided: boolean;
+        /** The result of each criterion at each of the setting's two values, whether or not they differ significantly. */
+        readonly results: readonly {
+          readonly column: number;
+          readonly value: string;
+          readonly outcome: Outcome;
+        }[];
+      }
     /** The step from the candidate with the index `reference`. `settings` are those in which the two differ. */
     | { readonly kind: "decision"; readonly reference: number; readonly settings: readonly string[] }
   );
@@ -192,6 +202,9 @@ export function analyzeStudy(
           kind: "setting",
           candidate,
           setting,
+          results: changes.flatMap(({ at, before, after, values }) =>
+            [before, after].map((outcome, side) => ({ column: at, value: values[side]!, outcome })),
+          ),
           isUndecided: changes.some(
             ({ column, before, after }) =>
               before.estimate?.value === Infinity ||
@@ -217,7 +230,7 @@ export function analyzeStudy(
 /** Returns whether two candidates differ in their designs, and have runs of the same length. */
 function areComparable({ candidates, scenarios }: StudyPlan, one: number, other: number): boolean {
   const [a, b] = [candidates[one]!, candidates[other]!];
-  const isSame = (a.isAsWritten && b.isAsWritten) || isDeepEqual(a.set, b.set);
+  const isSame = (a.isAsWritten && b.isAsWritten) || isDeepEqual(a.changes, b.changes);
   return (
     !isSame &&
     scenarios.every(({ variants }) => {
@@ -251,11 +264,11 @@ function bestOf({ isHigherBetter }: Criterion, outcomes: readonly Outcome[]): nu
 
 /** Returns the earlier candidate that differs in the fewest settings, so that an effect has as few causes as possible. */
 function nearestEarlier(candidates: readonly StudyCandidate[], index: number) {
-  const own = new Map(candidates[index]!.set);
+  const own = new Map(candidates[index]!.changes);
   return candidates
     .slice(0, index)
-    .map(({ set }, reference) => {
-      const other = new Map(set);
+    .map(({ changes }, reference) => {
+      const other = new Map(changes);
       const names = new Set([...own.keys(), ...other.keys()]);
       return { reference, settings: Array.from(names).filter((name) => own.get(name) !== other.get(name)) };
     })

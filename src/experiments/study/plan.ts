@@ -24,6 +24,7 @@ import {
   migrateSetting,
   namesInUse,
   parsePath,
+  parseSettingValue,
   plannedFaults,
   programs,
   programServesClients,
@@ -61,6 +62,8 @@ export interface StudyCandidate {
   readonly isAsWritten: boolean;
   readonly description?: string | undefined;
   readonly set: SweepSet;
+  /** The settings that do not merely restate a value of the scenario. */
+  readonly changes: SweepSet;
 }
 
 /** A stimulus, an environment and the required response (Kazman, Klein & Clements, ATAM, CMU/SEI-2000-TR-004). */
@@ -200,6 +203,7 @@ class Planner {
         name,
         description: this.#study.candidates[name]!.description,
         set: this.#designOf(name).map(({ setting }) => setting),
+        changes: this.#changesOf(name),
         isAsWritten: this.#isAsWritten(name),
       })),
       scenarios: planned[0]!.map((first, at) => {
@@ -265,6 +269,15 @@ class Planner {
       ...locate(withoutKeys(entry, ["description", "with"]), at),
       ...locate(entry.with, [...at, "with"]),
     ];
+  }
+
+  #changesOf(candidate: string): SweepSet {
+    const set = this.#designOf(candidate).map(({ setting }) => setting);
+    return set.filter(([name, text]) => {
+      const path = this.#resolve(name);
+      const isReplaced = set.some(([other]) => other !== name && startsWith(path, this.#resolve(other)));
+      return isReplaced || !isDeepEqual(valueAtPath(this.#base.written, path), parseSettingValue(text));
+    });
   }
 
   #isAsWritten(candidate: string): boolean {

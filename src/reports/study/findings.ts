@@ -220,10 +220,9 @@ function runAfter(
   result: StudyResult,
   point: SensitivityPoint,
   { column, after, values }: CriterionEffect,
-  side: 0 | 1 = 1,
 ): RunRef {
   const run = runOf(result, point.candidate, result.columns[column]!.scenario, after.worst);
-  return point.kind === "setting" ? { ...run, set: [...run.set, [point.setting, values![side]]] } : run;
+  return point.kind === "setting" ? { ...run, set: [...run.set, [point.setting, values![1]]] } : run;
 }
 
 /** A smaller fraction of degraded responses is not a risk. */
@@ -259,12 +258,12 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
   const fragile = result.points.flatMap((point) =>
     point.kind !== "setting" || point.candidate !== candidate
       ? []
-      : point.effects.flatMap((effect): Finding[] => {
-          const side = effect.isBetter ? 0 : 1;
-          const worse = effect.isBetter ? effect.before : effect.after;
-          if (outcomes[effect.column]!.status !== "met" || worse.status !== "missed") return [];
-          const text = `${columnLabel(result, result.columns[effect.column]!)}: missed if ${point.setting} is ${effect.values![side]}.`;
-          return [{ candidate, text, run: runAfter(result, point, { ...effect, after: worse }, side) }];
+      : point.results.flatMap(({ column: at, value, outcome: { status, worst } }): Finding[] => {
+          if (outcomes[at]!.status !== "met" || (status !== "missed" && status !== "borderline")) return [];
+          const column = result.columns[at]!;
+          const run = runOf(result, candidate, column.scenario, worst);
+          const text = `${columnLabel(result, column)}: ${status} if ${point.setting} is ${value}.`;
+          return [{ candidate, text, run: { ...run, set: [...run.set, [point.setting, value]] } }];
         }),
   );
   const others = runs.flatMap((cell, scenario): Finding[] => {
