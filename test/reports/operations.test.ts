@@ -479,6 +479,19 @@ run: { until: 30s }`,
     expect(text).toMatch(/db1.* \(design: two\)/);
   });
 
+  it("does not call a permanent slowdown recovered if it keeps the SLO missed", async () => {
+    const text = await textOf(
+      "runbook",
+      `services: { api: { concurrency: 100, serviceTime: 200ms } }
+clients: { users: { calls: api, rate: 4/s, policy: { timeout: 2s }, slo: { target: 99.9%, latency: 300ms } } }
+faults: [{ at: 5s, slow-node: api, factor: 1.8 }]
+run: { until: 30s }`,
+    );
+    expect(text).toContain("does not recover on its own");
+    expect(text).toContain("keeps missing its SLO");
+    expect(text).not.toMatch(/back to normal|it recovers on its own/);
+  });
+
   it.each(["0/s", "1/min"])("does not call a crash harmless at a load of %s", async (rate) => {
     const text = await textOf(
       "runbook",

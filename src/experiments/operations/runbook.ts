@@ -10,12 +10,14 @@ import {
   formatPath,
   initialReplicasOf,
   measureImpact,
+  measureSlos,
   plannedFaults,
   systemsOf,
   valueAtPath,
   type Diagnosis,
   type Harm,
   type Recovery,
+  type Run,
   type Scenario,
 } from "../../scenario/index.ts";
 import { faultCandidates, removalOf, triggersOf, type Candidate } from "../counterfactuals/candidates.ts";
@@ -59,6 +61,8 @@ export interface FailureStudy extends IsolatedFailure {
   readonly normalHarms: readonly Harm[];
   readonly symptoms: readonly Symptom[];
   readonly recovery: Recovery | undefined;
+  /** Whether a fault that persists keeps an SLO missed, although the system keeps up with its load and so counts as recovered. */
+  readonly isDegraded: boolean;
   /** The time at which the system is back to normal, if it recovers. */
   readonly recoveredUs: number | undefined;
   readonly diagnosis: Diagnosis | undefined;
@@ -236,8 +240,11 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
   }))
     .filter(({ atUs }) => atUs < Infinity)
     .sort((a, b) => a.atUs - b.atUs);
+  const isDegraded =
+    recovery?.kind === "recovered" && recovery.hasLastingFault === true && keepsMissingSlo(run, onsetUs ?? 0);
   return ok({
     ...failure,
+    isDegraded,
     onsetUs,
     untilUs,
     requests: operations.invoke,
@@ -246,13 +253,28 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     symptoms: symptoms.value,
     recovery,
     recoveredUs:
-      recovery?.kind === "recovered"
+      recovery?.kind === "recovered" && !isDegraded
         ? (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)
         : undefined,
     diagnosis,
     alert,
     exceededLimit,
   });
+}
+
+/** Fewer bad requests can be due to chance. */
+const MIN_BAD = 5;
+
+/** Returns whether a client group misses its SLO in the last quarter after an onset, with over twice as many bad requests as before. */
+function keepsMissingSlo({ cluster }: Run, onsetUs: number): boolean {
+  const { untilUs } = cluster.spec;
+  return measureSlos(cluster, [onsetUs, (onsetUs + 3 * untilUs) / 4, untilUs]).some(
+    ({ target, completed: [onset, late, end] }) => {
+      const bad = end!.bad - late!.bad;
+      const usual = onset!.bad / Math.max(1, onset!.bad + onset!.good);
+      return bad >= MIN_BAD && bad > Math.max(1 - target, 2 * usual) * (bad + end!.good - late!.good);
+    },
+  );
 }
 
 function planResponses(

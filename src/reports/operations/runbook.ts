@@ -116,11 +116,13 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
 }
 
 /** Returns whether a failure can cause harm after the end of its run. */
-const isOpen = ({ recovery, onsetUs, requests }: FailureStudy): boolean =>
+const isOpen = ({ recovery, onsetUs, requests, isDegraded }: FailureStudy): boolean =>
   requests < MIN_REQUESTS ||
+  isDegraded ||
   (onsetUs !== undefined && recovery !== undefined && recovery.kind !== "recovered");
 
-const isLasting = ({ recovery }: FailureStudy): boolean => recovery?.kind === "not-recovered";
+const isLasting = ({ recovery, isDegraded }: FailureStudy): boolean =>
+  isDegraded || recovery?.kind === "not-recovered";
 
 /** Returns whether the faults together do what none does alone, or more than twice the sum of their harms. */
 function isWorseThanParts(combined: FailureStudy, all: readonly FailureStudy[]): boolean {
@@ -236,6 +238,11 @@ async function entrySection(
     ...list(facts.flatMap(([label, text]) => (text ? `**${label}:** ${text}` : []))),
     ...doc.figure(observed.charts[0]!, "without action", run),
     ...symptomTable(context, entry, entries),
+    ...(study.isDegraded
+      ? [
+          "The comparisons below count a run as recovered if it keeps up with its load, so they do not show whether it meets the SLO.",
+        ]
+      : []),
     "### During the incident",
     ...(actions === undefined
       ? ["No action was tried, because the failure begins at a random time. Give it a fixed `at`."]
@@ -263,12 +270,13 @@ async function entrySection(
   ];
 }
 
-function describeRecovery({ recovery, recoveredUs, onsetUs = 0, untilUs }: FailureStudy): string {
+function describeRecovery({ recovery, recoveredUs, isDegraded, onsetUs = 0, untilUs }: FailureStudy): string {
+  if (isDegraded) return "The fault persists. The system keeps up with its load, but keeps missing its SLO.";
   if (recovery === undefined) return "The run has no verdict on recovery.";
   if (recovery.kind === "inconclusive")
     return `Recovery is inconclusive: ${recovery.reason.replaceAll(/`|\.$/g, "")}.`;
   return recovery.kind === "recovered"
-    ? `The system is back to normal ${formatTime(recoveredUs! - onsetUs)} after the failure begins.`
+    ? `The system ${recovery.hasLastingFault === true ? "keeps up with its load" : "is back to normal"} ${recoveredUs === onsetUs ? "from the start" : `${formatTime(recoveredUs! - onsetUs)} after the failure begins`}${recovery.hasLastingFault === true ? ", although the fault persists" : ""}.`
     : `The system has not recovered ${formatTime(untilUs - onsetUs)} after the failure begins.`;
 }
 
@@ -384,7 +392,11 @@ function firstAction({ actions, study }: Entry): string {
   if (best === undefined && mitigations.some((one) => isUndecided(one, baseline!)))
     return "Unknown; the runs are too short to show a recovery";
   if (best === undefined)
-    return study.recovery?.kind === "recovered" ? "None found; it recovers on its own" : "None found";
+    return study.isDegraded
+      ? "Remove the cause; the SLO stays missed"
+      : study.recovery?.kind === "recovered"
+        ? "None found; it recovers on its own"
+        : "None found";
   const count = best.recovered?.count ?? 0;
   return best.name + (count === SEEDS ? "" : ` (recovers in ${count} of ${SEEDS} runs)`);
 }
