@@ -1145,6 +1145,35 @@ it("does not attribute an effect to a setting that restates the scenario's value
   ]);
 });
 
+it("does not fail or outrank a cache that fills too slowly to show its benefit", async () => {
+  const result = await run(
+    "\n  seeds: 3\n  candidates: { direct: { clients.users.calls: db }, cached: {} }\n  require: metric(latency mean) < 15ms",
+    `
+services: { cache: { program: cache, calls: db, capacity: 50000 }, db: { concurrency: 8, serviceTime: exponential(20ms) } }
+clients: { users: { calls: cache, rate: 40/s, keys: 50000, mix: { read: 1 } } }
+run: { until: 10s }`,
+  );
+  expect(column(result).map(({ status }) => status)).toEqual(["missed", "unknown"]);
+  expect(result.candidates[1]!.dominatedBy).toEqual([]);
+});
+
+it("does not count a dropped message toward goodput or the cost per request", async () => {
+  // The worker handles 20 of the 40 messages per second. Two replicas cost 146 in the 2,628,000 s of a month.
+  const result = await run(
+    "\n  seeds: 3\n  maximize: goodput\n  minimize: cost-per-million-requests",
+    `
+prices: { replicaHour: 0.1 }
+services:
+  jobs: { program: queue, consumer: worker, prefetch: 1, maxLength: 5, overflow: drop-newest }
+  worker: { concurrency: 1, serviceTime: 50ms }
+clients: { users: { calls: jobs, rate: 40/s, mix: { write: 1 } } }
+network: { latency: 0ms }
+run: { until: 20s }`,
+  );
+  expect(column(result)[0]!.estimate!.value / 20).toBeCloseTo(1, 1);
+  expect(column(result, 1)[0]!.estimate!.value / (146 / (20 * 2.628))).toBeCloseTo(1, 1);
+});
+
 it("warns that closed-loop clients make a slow design look cheap", async () => {
   const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
   expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");

@@ -10,6 +10,7 @@ import {
   findMetric,
   findSkippedFaults,
   findUnbilledTraffic,
+  fillingCache,
   growingBacklog as findGrowingBacklog,
   hasLoadEnded,
   isDelayed,
@@ -81,6 +82,8 @@ export interface StudyRun {
   readonly set?: SweepSet;
   /** In a long run, set if a fault or a change in traffic makes its start differ from the rest. */
   readonly hasIncident?: true;
+  /** In a long run, set if a cache is still filling at its end. */
+  readonly isWarming?: true;
   /** The longest mean time to repair of the random failures that continue throughout the run, if there are any. */
   readonly repairUs?: number;
 }
@@ -311,6 +314,7 @@ function measure(
     degraded: sum(Array.from(outcomesByOperation(cluster).values(), ({ degraded }) => degraded)),
     ...(hasEnded && { hasLoadEnded: true }),
     ...(repairUs > 0 && { repairUs }),
+    ...(isLong && fillingCache(cluster) !== undefined && { isWarming: true }),
   };
 }
 

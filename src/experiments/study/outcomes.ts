@@ -166,7 +166,9 @@ function withLongRuns(
     return undecided(
       `it is missed at first, but not from ${formatTime(later[0]!.fromUs)} on in ${run}. The cause can be noise or a warm-up. To exclude a warm-up, give the metric a \`from\`. To test it, give the metric a \`to\``,
     );
-  return differs && isBetter && transient !== undefined
+  // A large cache fills too slowly for the improvement to exceed the noise.
+  const isImproving = (differs && isBetter) || longRuns.every(({ isWarming }) => isWarming);
+  return isImproving && transient !== undefined
     ? undecided(`it is missed, but is still improving in ${run}: ${transient}`)
     : extended;
 }

@@ -44,6 +44,8 @@ const LATENCY = /^((?:read-|write-|cas-)?latency) (.+)$/;
 const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyBreakdownMetrics.map(({ name }) => name));
 const AVAILABILITY = "availability";
 const ERROR_RATE = "error-rate";
+const GOODPUT = "goodput";
+const COST_PER_SUCCESS = "cost-per-million-requests";
 /** Matches the other metrics that select client requests by their start, and depend on how they end. */
 const OUTCOME_METRIC = /^(?:(?:operations|reads|writes|cas)-(?:ok|fail|info)|degraded-rate)$/;
 
@@ -140,6 +142,7 @@ export function objectiveValue(
     };
   if (request.name === ERROR_BUDGET) return worstErrorBudget(bounded, run);
   if (request.name === ERROR_RATE) return errorRate(request, bounded, run);
+  if (request.name === GOODPUT || request.name === COST_PER_SUCCESS) return withoutDiscards(request, run);
   if (OUTCOME_METRIC.test(request.name))
     return { value: computeMetric(startedInRun(request, run), followUp(run, request).view) };
   if (!isLatencyMetric(request.name) && request.name !== AVAILABILITY)
@@ -149,6 +152,22 @@ export function objectiveValue(
   if (min === max) return worst;
   const best = valueOfRequests(request, bounded, run, min);
   return { ...worst, bestCase: best.bestCase ?? best.value };
+}
+
+/** Returns a metric of the successful requests, of which those whose message was discarded do not count. */
+function withoutDiscards(request: MetricRequest, run: RunView): ObjectiveValue {
+  const value = computeMetric(request, run);
+  const { name, fromUs = 0, toUs = run.untilUs } = request;
+  const span = name === GOODPUT ? request : { name: GOODPUT, fromUs, toUs };
+  const { min, max } = countDiscarded(span, run);
+  if (!value || max === 0) return { value };
+  const successes = ((computeMetric(span, run) ?? 0) * (Math.min(toUs, run.untilUs) - fromUs)) / 1e6;
+  const [worst, best] = [max, min].map((count) => {
+    const kept = Math.max(0, 1 - count / successes);
+    return name === GOODPUT ? value * kept : value / kept;
+  }) as [number, number];
+  const note = `${min < max ? "up to " : ""}${pluralize(max, "acknowledged message")} discarded`;
+  return { value: worst, note, ...(min < max && { bestCase: best }) };
 }
 
 /**
@@ -415,7 +434,7 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
   const objective = objectiveValue(request, bounded, run);
   const { value, bestCase, coverage, text } = objective;
   // Without this penalty, a design that serves nothing could not be compared with any other.
-  const isPerSuccess = LATENCY.test(request.name) || request.name === "cost-per-million-requests";
+  const isPerSuccess = LATENCY.test(request.name) || request.name === COST_PER_SUCCESS;
   if (value === null && isPerSuccess) {
     const served = coverage ?? computeCoverage(request, run);
     const hasOnlyFailures = served
