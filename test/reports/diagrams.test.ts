@@ -254,6 +254,22 @@ run: { until: 6s, record: ${record} }`);
     },
   );
 
+  it("shows the late response that ends a retry, and not the cancellation as a response", async () => {
+    const { sequences } = await diagramsOf(
+      scenario(`
+services:
+  api: { calls: db, serviceTime: 0ms }
+  db: { concurrency: 1, serviceTime: 10ms }
+clients: { users: { calls: api, count: 1, rate: 1/s, arrivals: constant, policy: { timeout: 1s } } }
+network: { latency: 1ms }
+faults: [{ at: 2s, pause: db, for: 700ms }]
+run: { until: 3s }`),
+    );
+    const lines = linesOf(sequences[1]!);
+    expect(lines.filter((line) => line.startsWith("db1"))).toEqual(["db1 -->> api1 : ok, late (+711 ms)"]);
+    expect(lines).toContain("Note over api1 : canceled (+711 ms)");
+  });
+
   it("does not show a producer waiting for its consumer", async () => {
     const { sequences } = await diagramsOf(
       scenario(`

@@ -492,6 +492,21 @@ run: { until: 30s }`,
     expect(text).not.toMatch(/back to normal|it recovers on its own/);
   });
 
+  it.each(["1%", "3%"])(
+    "does not dismiss a permanent error rate of %s that few requests show",
+    async (rate) => {
+      const text = await textOf(
+        "runbook",
+        `services: { api: { concurrency: 8, serviceTime: 10ms } }
+clients: { users: { calls: api, rate: 5/s, policy: { timeout: 1s }, slo: 99.9% } }
+faults: [{ at: 5s, reconfigure: api, to: { errorRate: ${rate} } }]
+run: { until: 20s }`,
+      );
+      expect(text).toContain("too few requests to show that it meets its SLO");
+      expect(text).not.toMatch(/none causes|it recovers on its own/);
+    },
+  );
+
   it.each(["0/s", "1/min"])("does not call a crash harmless at a load of %s", async (rate) => {
     const text = await textOf(
       "runbook",
@@ -668,6 +683,17 @@ run: { until: 20s }`;
     expect(await textOf("slo", PAUSING)).toMatch(
       /Warnings about the scenario\s+- `services.api.pauses` has no effect/,
     );
+  });
+
+  it("does not take the few requests in flight at the end for an unfinished incident", async () => {
+    const text = await textOf(
+      "slo",
+      `services: { api: { concurrency: 8, serviceTime: 400ms } }
+clients: { users: { calls: api, rate: 2/s, policy: { timeout: 2s } } }
+faults: [{ at: 1s, pause: api, for: 500ms }]
+run: { until: 8s }`,
+    );
+    expect(text).not.toMatch(/is not over|overdue/);
   });
 
   it("does not charge steady errors to an incident", async () => {

@@ -22,8 +22,10 @@ import {
 } from "../../scenario/index.ts";
 import { faultCandidates, removalOf, triggersOf, type Candidate } from "../counterfactuals/candidates.ts";
 import { harmOf, harmsOf } from "../counterfactuals/evidence.ts";
+import { CONFIDENCE } from "../experiment.ts";
 import { planMitigations, runToEnd, type MitigationPlan } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
+import { minSampleSize } from "../statistics/confidence-intervals.ts";
 import { cellSettingsOf, decisionSettingsOf, planStudy, type StudyPlan } from "../study/plan.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
@@ -61,8 +63,8 @@ export interface FailureStudy extends IsolatedFailure {
   readonly normalHarms: readonly Harm[];
   readonly symptoms: readonly Symptom[];
   readonly recovery: Recovery | undefined;
-  /** Whether a fault that persists keeps an SLO missed, although the system keeps up with its load and so counts as recovered. */
-  readonly isDegraded: boolean;
+  /** Set if the system keeps up with its load under a fault that persists, but is not shown to meet its SLO. */
+  readonly lastingSlo: "missed" | "unknown" | undefined;
   /** The time at which the system is back to normal, if it recovers. */
   readonly recoveredUs: number | undefined;
   readonly diagnosis: Diagnosis | undefined;
@@ -240,11 +242,13 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
   }))
     .filter(({ atUs }) => atUs < Infinity)
     .sort((a, b) => a.atUs - b.atUs);
-  const isDegraded =
-    recovery?.kind === "recovered" && recovery.hasLastingFault === true && keepsMissingSlo(run, onsetUs ?? 0);
+  const lastingSlo =
+    recovery?.kind === "recovered" && recovery.hasLastingFault === true
+      ? judgeFinalSlo(run, onsetUs ?? 0)
+      : undefined;
   return ok({
     ...failure,
-    isDegraded,
+    lastingSlo,
     onsetUs,
     untilUs,
     requests: operations.invoke,
@@ -253,7 +257,7 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     symptoms: symptoms.value,
     recovery,
     recoveredUs:
-      recovery?.kind === "recovered" && !isDegraded
+      recovery?.kind === "recovered" && lastingSlo !== "missed"
         ? (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)
         : undefined,
     diagnosis,
@@ -265,16 +269,22 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
 /** Fewer bad requests can be due to chance. */
 const MIN_BAD = 5;
 
-/** Returns whether a client group misses its SLO in the last quarter after an onset, with over twice as many bad requests as before. */
-function keepsMissingSlo({ cluster }: Run, onsetUs: number): boolean {
+/**
+ * Judges the SLOs in the last quarter of the time after an onset. One is missed if it has too many bad requests, and over
+ * twice the fraction that it had before. One that the scenario states is unknown if the requests are too few to show it.
+ */
+function judgeFinalSlo({ cluster }: Run, onsetUs: number): FailureStudy["lastingSlo"] {
   const { untilUs } = cluster.spec;
-  return measureSlos(cluster, [onsetUs, (onsetUs + 3 * untilUs) / 4, untilUs]).some(
-    ({ target, completed: [onset, late, end] }) => {
+  const verdicts = measureSlos(cluster, [onsetUs, (onsetUs + 3 * untilUs) / 4, untilUs]).map(
+    ({ target, isConfigured, completed: [onset, late, end] }) => {
       const bad = end!.bad - late!.bad;
+      const total = bad + end!.good - late!.good;
       const usual = onset!.bad / Math.max(1, onset!.bad + onset!.good);
-      return bad >= MIN_BAD && bad > Math.max(1 - target, 2 * usual) * (bad + end!.good - late!.good);
+      if (bad > Math.max(1 - target, 2 * usual) * total) return bad >= MIN_BAD ? "missed" : "unknown";
+      return isConfigured && total > 0 && total < minSampleSize(target, CONFIDENCE) ? "unknown" : undefined;
     },
   );
+  return verdicts.includes("missed") ? "missed" : verdicts.find(Boolean);
 }
 
 function planResponses(

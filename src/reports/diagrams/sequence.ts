@@ -95,7 +95,7 @@ function drawMessage(message: SequenceMessage, fromX: number, toX: number, y: nu
     const outline = box(middle - width / 2 - 4, y - 16, width + 8, 20);
     return [erase(outline), stroke("fault", outline, 1.3), text(middle, y - 2, caption, "middle")];
   }
-  const hasFailed = kind === "lost" || (kind === "response" && message.text !== "ok");
+  const hasFailed = kind === "lost" || (kind === "response" && !/^ok\b/.test(message.text));
   const tone = hasFailed ? "fault" : kind === "message" ? "blue" : "ink";
   // A message that a node sends to itself is a short arrow from its right.
   const startX = fromX === toX ? fromX + 24 : fromX;

@@ -116,13 +116,13 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
 }
 
 /** Returns whether a failure can cause harm after the end of its run. */
-const isOpen = ({ recovery, onsetUs, requests, isDegraded }: FailureStudy): boolean =>
+const isOpen = ({ recovery, onsetUs, requests, lastingSlo }: FailureStudy): boolean =>
   requests < MIN_REQUESTS ||
-  isDegraded ||
+  lastingSlo !== undefined ||
   (onsetUs !== undefined && recovery !== undefined && recovery.kind !== "recovered");
 
-const isLasting = ({ recovery, isDegraded }: FailureStudy): boolean =>
-  isDegraded || recovery?.kind === "not-recovered";
+const isLasting = ({ recovery, lastingSlo }: FailureStudy): boolean =>
+  lastingSlo === "missed" || recovery?.kind === "not-recovered";
 
 /** Returns whether the faults together do what none does alone, or more than twice the sum of their harms. */
 function isWorseThanParts(combined: FailureStudy, all: readonly FailureStudy[]): boolean {
@@ -238,7 +238,7 @@ async function entrySection(
     ...list(facts.flatMap(([label, text]) => (text ? `**${label}:** ${text}` : []))),
     ...doc.figure(observed.charts[0]!, "without action", run),
     ...symptomTable(context, entry, entries),
-    ...(study.isDegraded
+    ...(study.lastingSlo !== undefined
       ? [
           "The comparisons below count a run as recovered if it keeps up with its load, so they do not show whether it meets the SLO.",
         ]
@@ -270,8 +270,9 @@ async function entrySection(
   ];
 }
 
-function describeRecovery({ recovery, recoveredUs, isDegraded, onsetUs = 0, untilUs }: FailureStudy): string {
-  if (isDegraded) return "The fault persists. The system keeps up with its load, but keeps missing its SLO.";
+function describeRecovery({ recovery, recoveredUs, lastingSlo, onsetUs = 0, untilUs }: FailureStudy): string {
+  if (lastingSlo !== undefined)
+    return `The fault persists. The system keeps up with its load, but ${lastingSlo === "missed" ? "keeps missing its SLO" : "the run has too few requests to show that it meets its SLO"}.`;
   if (recovery === undefined) return "The run has no verdict on recovery.";
   if (recovery.kind === "inconclusive")
     return `Recovery is inconclusive: ${recovery.reason.replaceAll(/`|\.$/g, "")}.`;
@@ -392,8 +393,8 @@ function firstAction({ actions, study }: Entry): string {
   if (best === undefined && mitigations.some((one) => isUndecided(one, baseline!)))
     return "Unknown; the runs are too short to show a recovery";
   if (best === undefined)
-    return study.isDegraded
-      ? "Remove the cause; the SLO stays missed"
+    return study.lastingSlo !== undefined
+      ? `Remove the cause; the SLO ${study.lastingSlo === "missed" ? "stays" : "may stay"} missed`
       : study.recovery?.kind === "recovered"
         ? "None found; it recovers on its own"
         : "None found";

@@ -24,7 +24,7 @@ import { runExtra, type Stop } from "./recovery/extra-run.ts";
 import { isRepair } from "./recovery/fault-periods.ts";
 import { loadPlansOf } from "./recovery/load-plan.ts";
 import { rightCensored, type Metric, type RunView } from "./metric.ts";
-import { countOverdue, describeUndecided } from "./overdue.ts";
+import { countOverdue, countStalled, describeUndecided } from "./overdue.ts";
 import { clientGroups } from "./recovery/recovery-evidence.ts";
 import { requestLog } from "./request-log.ts";
 
@@ -336,8 +336,10 @@ function countDecided(group: Group, { untilUs }: RunView): Coverage & { failed: 
 /** Counts the requests in flight that `countDecided` leaves out, and that are overdue or piling up. */
 function countUndecided(group: Group, view: RunView): number {
   const decided = countDecided(group, view);
-  if (isCensored(decided)) return decided.inFlight;
   const clients = new Set(group.nodes.map(({ id }) => id));
+  // In a small run, the usual requests in flight are a large fraction without piling up.
+  if (isCensored(decided) && (decided.covered === 0 || countStalled({ ...view, clients }) > 0))
+    return decided.inFlight;
   const late = countRequests([group]).inFlight - decided.inFlight;
   return Math.max(0, countOverdue({ ...view, clients }) - late);
 }

@@ -168,7 +168,8 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
     if (end === undefined) return [];
     const at = end.event - firstEvent;
     const hasResponse = trace.kind(at) === EventKind.deliver && serverOf(call)?.end?.outcome !== undefined;
-    return end.error === undefined || (hasResponse && trace.peer(at) === peer)
+    // The response to another attempt cancels this one.
+    return end.error === undefined || (hasResponse && trace.peer(at) === peer && end.error !== "canceled")
       ? [step("response", peer!, node, end.error ?? "ok", end.timeUs)]
       : [step("note", node, node, end.error, end.timeUs)];
   };
@@ -176,6 +177,20 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
   const others: SequenceMessage[] = [];
   const defer = (own: readonly SequenceStep[]): void =>
     void others.push(...own.filter((one) => "text" in one));
+  /** Returns the response to an attempt that had timed out, if it arrived during the request. The caller may accept it. */
+  const lateSteps = (call: Span): SequenceStep[] => {
+    const sent = serverOf(call)?.end;
+    if (call.end?.error !== "timeout" || sent?.outcome === undefined) return [];
+    const last = Math.min(trace.length - 1, root.end!.event - firstEvent);
+    for (let at = Math.max(sent.event, call.end.event) + 1 - firstEvent; at <= last; at++)
+      if (
+        trace.kind(at) === EventKind.deliver &&
+        trace.cause(at) === sent.event &&
+        trace.node(at) === call.node
+      )
+        return [step("response", call.peer!, call.node, `${sent.error ?? "ok"}, late`, trace.timeUs(at))];
+    return [];
+  };
   const callSteps = (call: Span): SequenceStep[] => {
     const { node, peer, startUs, startEvent, end } = call;
     const text = nameOf(call) + (attemptOf(call) > 1 ? `, attempt ${attemptOf(call)}` : "");
@@ -190,7 +205,7 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
     };
     const messages = (messagesOf.get(call) ?? []).map(messageStep);
     const endUs = (end?.timeUs ?? Infinity) - root.startUs;
-    defer(messages.filter(({ afterUs }) => afterUs > endUs));
+    defer([...messages.filter(({ afterUs }) => afterUs > endUs), ...lateSteps(call)]);
     return [
       step(isLost ? "lost" : "call", node, peer!, text, startUs),
       ...interleave(
