@@ -1174,6 +1174,24 @@ run: { until: 20s }`,
   expect(column(result, 1)[0]!.estimate!.value / (146 / (20 * 2.628))).toBeCloseTo(1, 1);
 });
 
+it.each([
+  ["an endpoint", "export: billed", "rate: 20/s, mix: { view: 9999, export: 1 }"],
+  ["a step", "export: { call: billed, probability: 0.01% }", "rate: 20/s, mix: { export: 1 }"],
+  ["a fallback", "export: { errorRate: 0.01%, fallback: billed }", "rate: 20/s, mix: { export: 1 }"],
+  ["a request", "export: billed", "rate: 0.002/s, mix: { export: 1 }"],
+])("does not pass a cost limit that %s which is rare and expensive exceeds", async (_, endpoint, load) => {
+  // 0.002 calls per second cost 52.56 per month.
+  const result = await run(
+    "\n  seeds: 3\n  require: metric(cost) < 20",
+    `
+prices: { millionRequests: { billed: 10000 } }
+services: { api: { endpoints: { view: { serviceTime: 2ms }, ${endpoint} } }, billed: { serviceTime: 1ms } }
+clients: { users: { calls: api, ${load} } }
+run: { until: 10s }`,
+  );
+  expect(column(result)[0]!.status).toBe("unknown");
+});
+
 it("warns that closed-loop clients make a slow design look cheap", async () => {
   const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
   expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");

@@ -137,8 +137,8 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
 }
 
 function isCountLimit({ criterion, claim }: ParsedCriterion): boolean {
-  const isMinimum = criterion.metric !== undefined && criterion.isHigherBetter && !isAverage(criterion);
-  return claim !== undefined && (isMinimum || limitsCount(claim.expression));
+  const isMinimum = criterion.metric !== undefined && criterion.isHigherBetter;
+  return claim !== undefined && !isAverage(criterion) && (isMinimum || limitsCount(claim.expression));
 }
 
 function delayCriterion({ criterion, claim, objective }: ParsedCriterion, delayUs: number): ParsedCriterion {
@@ -209,7 +209,7 @@ function measure(
   const ofRequests = isLong
     ? (cycle ?? whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, seed))
     : undefined;
-  const { invoke, inFlight } = report.operations;
+  const { invoke } = report.operations;
   const whyShort = (request: Objective["request"]): string | undefined => {
     // A metric with an explicit end time is not about the long term.
     if (!isLong || request.toUs !== undefined || findMetric(request.name)!.readsRecovery) return undefined;
@@ -220,7 +220,7 @@ function measure(
       );
     return FIXED_COSTS.includes(request.name)
       ? undefined
-      : (whyShortForCost(scenario, run, inFlight / invoke, request.fromUs) ??
+      : (whyShortForCost(scenario, run, report.operations, request.fromUs) ??
           (isBilledByUse(scenario) ? cycle : undefined));
   };
   const observations = criteria.map(({ criterion, claim, objective, parts = [] }): Observation => {

@@ -7,6 +7,7 @@ import {
   formatPercent,
   formatTime,
   groupDigits,
+  pluralize,
   sum,
   type RateCurve,
 } from "../../base/index.ts";
@@ -52,16 +53,23 @@ export function whyShortForRequests(scenario: Scenario, run: Run): string | unde
 /**
  * Returns why a finished run does not show the long-term cost of requests and traffic, if it does not.
  *
- * @param inFlight - The fraction of the run's requests that are in flight at its end.
+ * @param operations - The number of the run's requests, and of those that are in flight at its end.
  * @param fromUs - The start of the measurement. Work from before it makes up for the work that is deferred at the end.
  */
 export function whyShortForCost(
   scenario: Scenario,
   run: Run,
-  inFlight: number,
+  { invoke, inFlight: pending }: Readonly<Record<"invoke" | "inFlight", number>>,
   fromUs = 0,
 ): string | undefined {
   if (!isBilledByUse(scenario)) return undefined;
+  // An error can lead to a billed fallback.
+  const rare =
+    invoke < MIN_FAILURES
+      ? `the run has only ${pluralize(invoke, "request")}`
+      : findRareCase(scenario, invoke, ["probability", "errorRate"]);
+  if (rare !== undefined) return `${rare}, so the runs may understate the cost. Increase run.until`;
+  const inFlight = pending / invoke;
   const { document, untilUs } = scenario;
   const delays = systemsOf(document).map(({ name, program, settings: { options } }) => {
     const { flushInterval = 0, deliveryDelay = 0 } = options as {
@@ -215,27 +223,46 @@ function describeSlowLeak(scenario: Scenario, untilUs: number): string | undefin
  * @param requests - The number of requests in the run.
  */
 export function describeRareDelay(scenario: Scenario, requests: number): string | undefined {
-  const [rare] = systemsOf(scenario.document).flatMap(({ name = "cluster", settings }) =>
-    probabilitiesIn(settings.options)
+  const cause = findHeavyTail(scenario) ?? findRareCase(scenario, requests, ["probability"]);
+  return cause && `${cause}, so the runs may understate the metric. Use a percentile`;
+}
+
+/**
+ * Describes a step, an endpoint in a request mix, or a part of a distribution that too few of a run's requests reach.
+ *
+ * @param keys - The options that give the probability of a case.
+ */
+function findRareCase({ document }: Scenario, requests: number, keys: readonly string[]): string | undefined {
+  const cases = [
+    ...systemsOf(document).map(({ name = "cluster", settings }) => ({
+      name,
+      shares: probabilitiesIn(settings.options, keys),
+    })),
+    ...clientGroupsOf(document).map(({ name = "workload", workload }) => {
+      const { endpointMix = [] } = workload as { endpointMix?: readonly { weight: number }[] };
+      return { name, shares: sharesOf(endpointMix.map(({ weight }) => weight)) };
+    }),
+  ];
+  return cases.flatMap(({ name, shares }) =>
+    shares
       .filter((share) => share > 0 && share <= MAX_RARE && share * requests < MIN_FAILURES)
       .map(
         (share) =>
           `"${name}" has a case that occurs in only 1 of ${groupDigits(Math.round(1 / share))} requests`,
       ),
-  );
-  const cause = findHeavyTail(scenario) ?? rare;
-  return cause && `${cause}, so the runs may understate the metric. Use a percentile`;
+  )[0];
 }
 
-/** Returns the probabilities of the optional steps, and of the parts of the `mix` distributions, in some settings. */
-function probabilitiesIn(value: unknown): number[] {
+const sharesOf = (weights: readonly number[]): number[] => weights.map((weight) => weight / sum(weights));
+
+/** Returns the values of some options, and the probabilities of the parts of the `mix` distributions, in some settings. */
+function probabilitiesIn(value: unknown, keys: readonly string[]): number[] {
   if (typeof value !== "object" || value === null) return [];
   const distribution = value as Distribution;
-  const weights = distribution.kind === "mix" ? distribution.parts.map(([weight]) => weight) : [];
   return [
-    ...weights.map((weight) => weight / sum(weights)),
+    ...sharesOf(distribution.kind === "mix" ? distribution.parts.map(([weight]) => weight) : []),
     ...Object.entries(value).flatMap(([key, part]) =>
-      key === "probability" ? Number(part) : probabilitiesIn(part),
+      keys.includes(key) ? Number(part) : probabilitiesIn(part, keys),
     ),
   ];
 }

@@ -347,7 +347,9 @@ function notesOf(result: StudyResult): string[] {
       ];
     }),
   );
-  const signatures = Map.groupBy(candidates, ({ runs }) => JSON.stringify(runs));
+  const signatures = Map.groupBy(candidates, ({ runs, outcomes }) =>
+    JSON.stringify([runs, outcomes.map(({ long }) => long?.value)]),
+  );
   const inert = Map.groupBy(
     result.points.flatMap((point) => (point.kind === "setting" && point.effects.length === 0 ? point : [])),
     ({ setting, isUndecided }) =>

@@ -158,10 +158,10 @@ export function objectiveValue(
 function withoutDiscards(request: MetricRequest, run: RunView): ObjectiveValue {
   const value = computeMetric(request, run);
   const { name, fromUs = 0, toUs = run.untilUs } = request;
-  const span = name === GOODPUT ? request : { name: GOODPUT, fromUs, toUs };
-  const { min, max } = countDiscarded(span, run);
+  const { min, max } = countDiscarded(request, run);
   if (!value || max === 0) return { value };
-  const successes = ((computeMetric(span, run) ?? 0) * (Math.min(toUs, run.untilUs) - fromUs)) / 1e6;
+  const successes =
+    ((computeMetric({ ...request, name: GOODPUT }, run) ?? 0) * (Math.min(toUs, run.untilUs) - fromUs)) / 1e6;
   const [worst, best] = [max, min].map((count) => {
     const kept = Math.max(0, 1 - count / successes);
     return name === GOODPUT ? value * kept : value / kept;
