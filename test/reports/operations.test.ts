@@ -696,6 +696,26 @@ run: { until: 8s }`,
     expect(text).not.toMatch(/is not over|overdue/);
   });
 
+  it.each([
+    ["an overload whose requests time out only later", "slow-node: api, factor: 2.1", "timeout: 5s", "99%"],
+    [
+      "a hang whose requests exceed the latency threshold",
+      "pause: api",
+      "timeout: 10min",
+      "{ target: 99%, latency: 200ms }",
+    ],
+  ])("gives only a lower bound for %s", async (_, fault, policy, slo) => {
+    const text = await textOf(
+      "slo",
+      `services: { api: { concurrency: 2, serviceTime: 100ms } }
+clients: { users: { calls: api, rate: 10/s, arrivals: constant, policy: { ${policy} }, slo: ${slo} } }
+faults: [{ at: 5s, ${fault} }]
+run: { until: 20s }`,
+    );
+    expect(text).toMatch(/incident uses at least/);
+    expect(text).toMatch(/unknown, because the incident (?:may )?outlasts? the run/);
+  });
+
   it("does not charge steady errors to an incident", async () => {
     const text = await textOf(
       "slo",

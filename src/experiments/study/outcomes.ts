@@ -142,11 +142,11 @@ function withLongRuns(
     // An event can be attributed to an early request, although it occurs later.
     const isCountOfIncident = hasIncident === true && !isAverage(criterion) && !criterion.isHigherBetter;
     const delayed = observations.findIndex(
-      ({ verdict, value }, at) =>
+      ({ verdict, value: total }, at) =>
         verdict === "invalid" &&
         (criterion.limit === 0 ||
           // The steady count, with a margin for its noise, does not explain the total.
-          (isCountOfIncident && value! - 2 * LONG_RUN_FACTOR * later[at]!.value! > criterion.limit!)),
+          (isCountOfIncident && total! - 2 * LONG_RUN_FACTOR * later[at]!.value! > criterion.limit!)),
     );
     if (delayed >= 0)
       return undecided(

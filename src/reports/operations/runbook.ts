@@ -399,7 +399,12 @@ function firstAction({ actions, study }: Entry): string {
         ? "None found; it recovers on its own"
         : "None found";
   const count = best.recovered?.count ?? 0;
-  return best.name + (count === SEEDS ? "" : ` (recovers in ${count} of ${SEEDS} runs)`);
+  return (
+    best.name +
+    (count === SEEDS
+      ? ""
+      : ` (recovers in ${count} of ${SEEDS} runs${best.recovered?.inconclusive ? `, ${best.recovered.inconclusive} inconclusive` : ""})`)
+  );
 }
 
 function mitigationTable(

@@ -85,7 +85,10 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       `Attainment is unknown. ${link} exceeded its limit of ${escape(stopped.exceededLimit!)}. Raise \`run.limits\`, or shorten the run.`,
     ];
   }
-  const mayEnd = runs.some(({ hasRecovered, inconclusive }) => hasRecovered || inconclusive !== undefined);
+  // A long run of a collapsed system is slow, and adds nothing if every group already shows the collapse.
+  const mayEnd =
+    runs.some(({ hasRecovered, inconclusive }) => hasRecovered || inconclusive !== undefined) ||
+    runs[0]!.groups.some((one) => !finalBadFraction([one])?.value && one.undecided + lateOf(one) === 0);
   const [longNormal, incident] = await runAll(
     host,
     sloJobs(source),
@@ -253,7 +256,10 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
       tooShort: later.change ?? tooShort,
       isMetLater: later.isMet,
       inconclusive: later.harm ?? (hasShown ? undefined : inconclusive),
-      isOngoing: runs[0]!.isRepeating || isStillBad || own.some(({ undecided }) => undecided > 0),
+      isOngoing:
+        runs[0]!.isRepeating ||
+        isStillBad ||
+        own.some((one) => one.undecided > 0 || (!hasRecovered && lateOf(one) > 0)),
     };
   }).sort(
     (a, b) =>
@@ -278,13 +284,14 @@ function compareLater(
   fromUs: number,
 ): { isMet: boolean; change: string | undefined; harm: string | undefined } {
   const [usual, faulty] = [long.normal, long.incident].map((run) => {
-    const { completed = [], undecided = 0 } = run?.groups.find(({ name }) => name === incident.name) ?? {};
+    const group = run?.groups.find(({ name }) => name === incident.name);
+    const { completed = [] } = group ?? {};
     const [first, last] = [
       completed[run?.timesUs.findLastIndex((us) => us <= fromUs) ?? 0],
       completed.at(-1),
     ];
     return first && last
-      ? { good: last.good - first.good, bad: last.bad - first.bad + undecided }
+      ? { good: last.good - first.good, bad: last.bad - first.bad + group!.undecided + lateOf(group!) }
       : { good: 0, bad: 0 };
   }) as [GroupSlo["completed"][number], GroupSlo["completed"][number]];
   const run = `a run of ${formatDays(long.normal.timesUs.at(-1)!)}`;
@@ -320,6 +327,8 @@ function finalBadFraction(runs: readonly GroupSlo[]): ReturnType<typeof proporti
   return proportionInterval(bad!, good! + bad!, CONFIDENCE);
 }
 
+/** Returns the requests that are still in flight, but already bad because they exceed the latency threshold. */
+const lateOf = ({ bad, completed }: GroupSlo): number => Math.max(0, bad - completed.at(-1)!.bad);
 const badFractionOf = ({ good, bad }: Pick<GroupSlo, "good" | "bad">): number =>
   bad === 0 ? 0 : bad / (good + bad);
 const burnRateOf = (slo: GroupSlo): number => badFractionOf(slo) / (1 - slo.target);
