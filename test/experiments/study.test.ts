@@ -1192,6 +1192,28 @@ run: { until: 10s }`,
   expect(column(result)[0]!.status).toBe("unknown");
 });
 
+it("sees no trade-off in entering the band between two limits", async () => {
+  const { tradeOffPoints, sensitivityPoints } = await run(
+    "\n  seeds: 6\n  candidates: { small: {}, right: { services.api.concurrency: 4 } }\n  require: [metric(utilization) > 20%, metric(utilization) < 50%]",
+    "\nservices: { api: { concurrency: 2, serviceTime: 20ms } }\nclients: { users: { calls: api, rate: 65/s } }\nrun: { until: 10s }",
+  );
+  expect(tradeOffPoints).toEqual([]);
+  expect(sensitivityPoints[0]!.effects.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^Improves utilization < 50%/),
+  ]);
+});
+
+it("does not pass a design whose clients stop before the fault", async () => {
+  const result = await run(
+    "\n  seeds: 3\n  require: metric(availability) > 99%",
+    "\nservices: { api: { serviceTime: 1ms } }\nclients: { users: { calls: api, rate: 100/s, until: 4s } }\nfaults: [{ at: 5s, crash: api }]\nrun: { until: 10s }",
+  );
+  expect(column(result)[0]).toMatchObject({
+    status: "unknown",
+    reason: "all clients stop before the first fault, at 5s",
+  });
+});
+
 it("warns that closed-loop clients make a slow design look cheap", async () => {
   const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
   expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");

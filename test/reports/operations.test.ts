@@ -132,6 +132,19 @@ run: { until: 4s }`,
     expect(stuck).toContain("Autoscaling does not help api");
   });
 
+  it.each([
+    ["autoscale: { metric: utilization, target: 70% }", 30],
+    ["autoscale: { metric: utilization, target: 95% }", 10],
+    ["autoscale: { metric: utilization, target: 70% }, maxInFlight: 1", 5],
+    ["autoscale: { metric: utilization, target: 70% }, rateLimit: 6/s", 6],
+    ["autoscale: { target: 70%, behavior: { scaleUp: { selectPolicy: disabled } } }", 10],
+  ])("with %s, is %i req/s", async (settings, limit) => {
+    const api = `api: { replicas: 1, maxReplicas: 3, concurrency: 2, serviceTime: 200ms, ${settings} }`;
+    const text = await textOf("capacity", small(api, users("2/s")));
+    expect(/\| api \(.*?\| (\d+) req\/s/.exec(text)![1]).toBe(String(limit));
+    expect(text.includes("Autoscaling does not help")).toBe(limit < 30);
+  });
+
   describe("with a cache that starts cold", () => {
     const planOf = (cache: string, clients: string): Promise<string> =>
       textOf(

@@ -12,6 +12,7 @@ import {
   formatPath,
   growingBacklog,
   growingInFlight,
+  initialReplicasOf,
   largeBacklog,
   measureSlos,
   peakRate,
@@ -242,7 +243,28 @@ interface Autoscale {
   readonly metric?: string;
   readonly target: number;
   readonly cpuRequest?: number;
+  readonly source?: string;
+  readonly behavior?: { readonly scaleUp?: { readonly selectPolicy?: string } };
 }
+
+/** Returns false if scaling up is disabled, or if a bound on an autoscaler's metric keeps it within the tolerance at any load. */
+function canScaleUp(autoscale: Autoscale, system: System, { document }: Scenario): boolean {
+  const { metric, target, source, behavior } = autoscale;
+  if (behavior?.scaleUp?.selectPolicy === "disabled") return false;
+  if (metric === "queue-length") {
+    const { maxLength = Infinity } = (systemsOf(document).find(({ name }) => name === source)?.settings
+      .options ?? {}) as { maxLength?: number };
+    return maxLength > AUTOSCALER_TOLERANCE * target * initialReplicasOf(system).length;
+  }
+  const { concurrency, maxInFlight } = system.settings.options as {
+    concurrency: number;
+    maxInFlight?: unknown;
+  };
+  const slots = typeof maxInFlight === "number" ? Math.min(concurrency, maxInFlight) : concurrency;
+  return metric !== "utilization" || (100 * slots) / concurrency > AUTOSCALER_TOLERANCE * target;
+}
+
+type System = ReturnType<typeof systemsOf>[number];
 
 /** @param ineffective - The autoscaled services that keep their initial size. */
 function planGrowth(
@@ -251,21 +273,29 @@ function planGrowth(
   seed: string,
   ineffective: readonly string[],
 ): Parsed<GrowthPlan> {
-  const autoscaled = systemsOf(scenario.document).flatMap(({ name = "", path, settings }) => {
+  const autoscaled = systemsOf(scenario.document).flatMap((system) => {
+    const { name = "", path, settings } = system;
     const { autoscale } = (settings.managedBy ?? {}) as { autoscale?: Autoscale };
     if (autoscale === undefined) return [];
     const { cores, concurrency } = settings.options as { cores?: number; concurrency: number };
     const { metric = "cpu-utilization", target, cpuRequest = cores ?? concurrency } = autoscale;
     const { maxReplicas } = settings.replicaSet!;
-    // A backlog or busy slots follow from any saturation. These two metrics need not.
+    // A backlog follows from any saturation. These metrics need not.
     const reading = {
       "cpu-utilization": [
         `cpu-utilization of ${name}`,
         (100 * (cores ?? concurrency)) / cpuRequest / target,
       ] as const,
+      utilization: [`utilization of ${name}`, 100 / target] as const,
       "request-rate": [`server-request-rate of ${name}`, 1 / maxReplicas / (target * 1e6)] as const,
     }[metric];
-    return { name, path: formatPath(path), maxReplicas, reading, isEffective: !ineffective.includes(name) };
+    return {
+      name,
+      path: formatPath(path),
+      maxReplicas,
+      reading,
+      isEffective: !ineffective.includes(name) && canScaleUp(autoscale, system, scenario),
+    };
   });
   // A leak kills replicas at any load, so a run would show only the load at which that happens before its end.
   const leaking = leakingSystemsOf(scenario);
@@ -330,8 +360,10 @@ function planGrowth(
   const stuck = scaled.filter(({ name, reading }) => {
     const first = bySystem.get(name)?.[0];
     if (reading === undefined || first?.limit === undefined) return false;
+    // Requests hold their slots while they wait for any other resource.
+    if (reading[0].startsWith("utilization") && first.resource !== "rateLimit") return false;
     // An overloaded service does not do more work than at its limit.
-    const factor = reading[0].startsWith("cpu") ? Math.max(1, first.limit[1]) : first.limit[1];
+    const factor = reading[0].includes("utilization") ? Math.max(1, first.limit[1]) : first.limit[1];
     return (measured[reading[0]] ?? Infinity) * reading[1] * factor <= AUTOSCALER_TOLERANCE;
   });
   if (stuck.length > 0)

@@ -252,7 +252,8 @@ function servedRateOf(runs: readonly StudyRun[]): number {
 const VERDICTS = { met: "valid", missed: "invalid", borderline: "unknown", unknown: "unknown" } as const;
 
 /** Returns the index of the outcome with the best mean, if any mean is known. */
-function bestOf({ isHigherBetter }: Criterion, outcomes: readonly Outcome[]): number | undefined {
+function bestOf({ isHigherBetter, isBand }: Criterion, outcomes: readonly Outcome[]): number | undefined {
+  if (isBand === true) return undefined;
   let best: { index: number; score: number } | undefined;
   for (const [index, { estimate, isLowerBound, range }] of outcomes.entries()) {
     if (estimate === undefined || isLowerBound || range !== undefined) continue;

@@ -28,6 +28,8 @@ export interface Criterion {
   readonly isHigherBetter: boolean;
   /** The required limit, in the metric's unit. */
   readonly limit?: number;
+  /** Set if another requirement limits the metric from the other side. No value within both limits is then better. */
+  readonly isBand?: true;
   /** Set if it is about the long term, so that long runs must confirm it. */
   readonly isLongTerm?: true;
   /** The comparisons of a metric with a limit in a compound requirement, such as `a or b`, or the metrics in its arithmetic. */
@@ -50,7 +52,18 @@ export interface ParsedCriterion {
  */
 export function criteriaOf({ claims, metrics }: Scenario, maximized: readonly string[]): ParsedCriterion[] {
   const required = claims.flatMap(({ expression }) => boundedBelow(expression));
-  const requirements = claims.flatMap(conjunctsOf).map((claim) => parseRequirement(claim, required));
+  const requirements = claims
+    .flatMap(conjunctsOf)
+    .map((claim) => parseRequirement(claim, required))
+    .map((one, _, all): ParsedCriterion => {
+      const { metric, isHigherBetter } = one.criterion;
+      const isBand =
+        metric !== undefined &&
+        all.some(
+          ({ criterion }) => criterion.metric === metric && criterion.isHigherBetter !== isHigherBetter,
+        );
+      return isBand ? { ...one, criterion: { ...one.criterion, isBand } } : one;
+    });
   // Failures can be left out of a latency without a limit if availability is compared in any form.
   const compared = metrics.flatMap((request) =>
     maximized.includes(request.text) || request.name === "error-rate"

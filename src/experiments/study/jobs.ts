@@ -35,6 +35,7 @@ import {
 import { criteriaOf, isAverage, type ParsedCriterion } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
 import {
+  describeIdleFaults,
   describeRareDelay,
   describeRareFailures,
   describeStalledClients,
@@ -230,7 +231,10 @@ function measure(
       ? [objective.request]
       : referencesIn(claim!.expression).flatMap(({ metric }) => metric ?? []);
     const stalled = requests
-      .map(({ name, of }) => CLIENT_OUTCOME.test(name) && describeStalledClients(scenario, of))
+      .map(
+        ({ name, of }) =>
+          CLIENT_OUTCOME.test(name) && (describeStalledClients(scenario, of) ?? describeIdleFaults(scenario)),
+      )
       .find((text) => typeof text === "string");
     if (stalled !== undefined && result?.verdict === "valid")
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };

@@ -333,6 +333,10 @@ export function compareOutcomes(
   other: Outcome,
   confidence: number,
 ): Comparison {
+  if (criterion.isBand === true) {
+    const orders = { "met met": "same", "missed met": "better", "met missed": "worse" } as const;
+    return { order: orders[`${reference.status} ${other.status}` as keyof typeof orders] ?? "unknown" };
+  }
   const comparison = compareBySeed(criterion, reference, other, confidence);
   const { order, difference } = comparison;
   if (order === "unknown") return comparison;

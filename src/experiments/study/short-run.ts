@@ -121,6 +121,20 @@ export function describeStalledClients(scenario: Scenario, of?: readonly string[
   })[0];
 }
 
+/** Describes faults that no request can meet, because all clients stop before the first one. */
+export function describeIdleFaults({ document }: Scenario): string | undefined {
+  const firstUs = document.faults.reduce(
+    (us, { at, disabled }) => (disabled ? us : Math.min(us, meanUs(at))),
+    Infinity,
+  );
+  const hasStopped = clientGroupsOf(document).every(
+    ({ workload }) => ((workload as { until?: number }).until ?? Infinity) <= firstUs,
+  );
+  return firstUs < Infinity && hasStopped
+    ? `all clients stop before the first fault, at ${formatDuration(Math.round(firstUs))}`
+    : undefined;
+}
+
 /** Describes why more of the error budget can be used after the end of a run, if it can. */
 export function whyShortForBudget(scenario: Scenario, { cluster }: Run): string | undefined {
   const { untilUs } = scenario;

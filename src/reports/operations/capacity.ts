@@ -356,7 +356,7 @@ function assumptions({ plan, growth }: Projection): string[] {
         `Limits and runs have autoscaled services at their maximum: ${formatList(scaled.map(({ name, maxReplicas }) => `${name} with ${pluralize(maxReplicas, "replica")}`))}. Today's utilization is that of the initial replicas. With fewer replicas, the SLO can be missed earlier.`,
       ),
     stuck.length > 0 &&
-      `**Autoscaling does not help ${escape(formatList(stuck.map(({ name }) => name)))}**, which saturates before its metric exceeds the target. Its limit is that of the initial replicas.`,
+      `**Autoscaling does not help ${escape(formatList(stuck.map(({ name }) => name)))}**, which saturates before its metric exceeds the target by 10%, or is not allowed to scale up. Its limit is that of the initial replicas.`,
     resources.some(({ includesWaiting }) => includesWaiting) &&
       "A _blocking_ resource is held while requests wait for another one, so it also fills up when that one saturates.",
     resources.some(({ isMeasured }) => isMeasured) &&

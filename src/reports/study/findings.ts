@@ -168,7 +168,11 @@ function describePoint(result: StudyResult, point: SensitivityPoint): PointFindi
     const { column: at, isBetter, before, after, values, elasticity } = effect;
     const column = columns[at]!;
     const [from, to] = [before, after].map((outcome) => formatOutcome(column, outcome)[0]);
-    const label = columnLabel(result, column, isBinary(column) ? column.label : column.metric);
+    const label = columnLabel(
+      result,
+      column,
+      isBinary(column) || column.isBand ? column.label : column.metric,
+    );
     const change = values === undefined ? "" : ` as it goes from ${values[0]} to ${values[1]}`;
     const strength = elasticity === undefined ? "" : ` Elasticity: ${formatElasticity(elasticity)}.`;
     const isConfounded =

@@ -94,7 +94,7 @@ export async function writeAdr(context: ReportContext): Promise<string[]> {
     "### Confirmation",
     ...(hasRequirements
       ? [
-          `\`lightcone study\` on ${escape(subject.argument.replace(/^.*[\\/]/, ""))} fails in CI unless ${chosen < 0 ? "some option" : "the chosen option"} meets every requirement.`,
+          `\`lightcone study\` on ${escape(subject.argument.replace(/^.*[\\/]/, ""))}${subject.source.set.length === 0 ? "" : `, with ${escape(formatList(subject.source.set.map((one) => one.join("="))))},`} fails in CI unless ${chosen < 0 ? "some option" : "the chosen option"} meets every requirement.`,
         ]
       : []),
     blank("Which load test or failure drill confirms the simulation?"),
