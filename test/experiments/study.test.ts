@@ -1214,6 +1214,21 @@ it("does not pass a design whose clients stop before the fault", async () => {
   });
 });
 
+it.each(["maximize: goodput", "minimize: cost"])(
+  "does not take the requests in flight at the end for a difference (%s)",
+  async (criterion) => {
+    const { candidates, sensitivityPoints } = await run(
+      `\n  seeds: 5\n  candidates: { fast: {}, slow: { services.api.serviceTime: 900ms } }\n  ${criterion}`,
+      `
+${criterion.endsWith("cost") ? "prices: { millionRequests: { db: 1 } }" : ""}
+services: { api: { concurrency: 1000, serviceTime: 20ms, calls: db }, db: { concurrency: 10, serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 100/s, policy: { timeout: 5s } } }
+run: { until: 10s }`,
+    );
+    expect([candidates.map(({ dominatedBy }) => dominatedBy), sensitivityPoints]).toEqual([[[], []], []]);
+  },
+);
+
 it("warns that closed-loop clients make a slow design look cheap", async () => {
   const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
   expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");

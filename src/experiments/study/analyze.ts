@@ -134,7 +134,15 @@ export function analyzeStudy(
   );
   const isFallingBehind = (candidate: number): boolean =>
     cells[candidate]!.some(({ runs }) => runs.every(({ growingBacklog }) => growingBacklog !== undefined));
-  const served = cells.map((row) => row.map(({ runs }) => servedRateOf(runs)));
+  // A slow design has more requests in flight at the end, which matters less in a long run.
+  const isSteady = plan.scenarios.map((_, at) =>
+    cells.every((row) =>
+      row[at]!.longRuns.some((run) => run.hasIncident !== true && run.isUnfinished !== true),
+    ),
+  );
+  const served = cells.map((row) =>
+    row.map(({ runs, longRuns }, at) => servedRateOf(isSteady[at]! ? longRuns : runs)),
+  );
   const dominates = (one: number, other: number): boolean =>
     areComparable(plan, one, other) &&
     !isUnsettled[one]! &&

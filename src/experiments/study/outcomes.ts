@@ -54,6 +54,8 @@ export interface LongOutcome {
   readonly early: number;
   /** Whether a count of 0 becomes positive, or an average changes by more than noise or a diluted incident explains. */
   readonly differs: boolean;
+  /** Whether the runs have a fault or a change in traffic, whose effect on an average a long run dilutes. */
+  readonly hasIncident: boolean;
   /** The index of the long run that leaves the status unknown, if one does. */
   readonly contradicting?: number | undefined;
 }
@@ -75,6 +77,8 @@ const EQUIVALENCE_MARGIN = 0.05;
 
 /** A lead in a count is temporary if a long run keeps less than this fraction of it. */
 const MIN_KEPT_LEAD = 0.75;
+/** The same fraction for an average. It is lower, because the long runs draw new noise. */
+const MIN_KEPT_AVERAGE_LEAD = 1 / 3;
 
 /** A smaller relative change is not reported as an effect, even if it is significant. */
 export const MIN_EFFECT = 0.01;
@@ -109,7 +113,7 @@ function withLongRuns(
   const unfinished = longRuns.find(({ isUnfinished }) => isUnfinished)?.observations[index]!.note;
   const transient = unfinished ?? transientOf(observations.map(({ later }) => later!));
   const run = `a run of ${formatTime(untilUs)}`;
-  const long = { untilUs, set, value, early, differs };
+  const long = { untilUs, set, value, early, differs, hasIncident: hasIncident === true };
   const extended = {
     ...outcome,
     long,
@@ -359,7 +363,12 @@ export function compareOutcomes(
   const magnitude = magnitudeOf(criterion, Math.min(ahead.value, behind.value)) / scale;
   // A long run starts as the normal run with the same seed does. It dilutes an incident in an average, but not in a total.
   const early = leadOf(ahead.early, behind.early);
-  const hasFaded = !isAverage(criterion) && early > 0 && early < Infinity && lead < MIN_KEPT_LEAD * early;
+  // Without an incident, a lead in an average that shrinks comes from the ends of a run, such as work still in flight.
+  const hasFaded = isAverage(criterion)
+    ? !ahead.hasIncident &&
+      !behind.hasIncident &&
+      lead < MIN_KEPT_AVERAGE_LEAD * Math.abs(difference?.value ?? 0)
+    : early > 0 && early < Infinity && lead < MIN_KEPT_LEAD * early;
   const isContradicted = isOrdered
     ? hasFaded || -lead / scale > MIN_EFFECT * magnitude
     : isBeyondNoise(lead / scale, difference, magnitude);
