@@ -164,6 +164,13 @@ run: { until: 2s }`,
       expect(text).toContain("The runs set `warm: true` for cache");
     });
 
+    it("promises no headroom if its initial entries outlast the runs", async () => {
+      // In the steady state, 20 × 100,000 / (100,000 + 20 × 3,600) = 11.6 requests per second miss, which is an overload.
+      const text = await planOf("capacity: 100000, ttl: 1h", "keys: 100000, mix: { read: 1 }");
+      expect(text).toMatch(/the limit is unknown|req\/s or less/);
+      expect(text).toContain("utilizations can be much too low");
+    });
+
     it("gives a lower bound if it belongs to a step", async () => {
       const text = await textOf(
         "capacity",

@@ -214,7 +214,13 @@ function cachesOf({ document }: Scenario) {
     const initialEntries = program.forwarding?.initialEntries?.(settings.options);
     return initialEntries === undefined
       ? []
-      : { name, owner: settings.shardOf ?? name, optionsAt, initialEntries };
+      : {
+          name,
+          owner: settings.shardOf ?? name,
+          optionsAt,
+          initialEntries,
+          ttlUs: program.forwarding!.cacheTtlUs?.(settings.options) ?? Infinity,
+        };
   });
 }
 
@@ -236,7 +242,16 @@ function findCacheDrift(scenario: Scenario, run: Run, { metrics }: RunResult): C
       `the warm cache "${preloaded.owner}" has not yet replaced its initial entries, so its hit ratio will fall`);
   if (falling !== undefined) return { bound: "upper", reason: falling };
   const filling = fillingCache(run.cluster);
-  return filling === undefined ? undefined : { bound: "lower", reason: filling };
+  if (filling !== undefined) return { bound: "lower", reason: filling };
+  const expiring = cachesOf(scenario).find(
+    ({ ttlUs }) => ttlUs < Infinity && 2 * ttlUs > run.cluster.spec.untilUs,
+  );
+  return (
+    expiring && {
+      bound: "upper",
+      reason: `the warm cache "${expiring.owner}" keeps its initial entries for up to ${formatDuration(expiring.ttlUs)}, so its hit ratio can fall after the run`,
+    }
+  );
 }
 
 interface Autoscale {

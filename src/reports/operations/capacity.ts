@@ -139,6 +139,11 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
         ]),
     ...figure(projection, simulated),
     ...resourceTable(projection, context.assumedSettings),
+    ...(drift === undefined
+      ? []
+      : [
+          `Behind the cache, the table's utilizations can be much too ${drift.bound === "upper" ? "low" : "high"}, because the hit ratio has not settled.`,
+        ]),
     "## Assumptions",
     ...list(assumptions(projection)),
     ...(growth.value === undefined
@@ -213,6 +218,8 @@ function describeSaturation(
       growth === undefined || growth.rate <= 0 || low <= 1
         ? ""
         : `, which it reaches ${formatWhen(low, low, growth)}`;
+    if (bound === "upper")
+      return `${opening} **the limit is unknown**. The ${doc.link("runs", run)} are too short to find it.`;
     return `${opening} **no limit was found** up to a load of ${doc.link(formatLoad(low, low, plan), run)}${when}.`;
   }
   const bounds = { low: bound === "upper" ? 0 : low, high: bound === "lower" ? Infinity : high, run };
