@@ -1229,6 +1229,27 @@ run: { until: 10s }`,
   },
 );
 
+it.each(["{ one: {}, two: { services.api.replicas: 2 } }", "{ two: { services.api.replicas: 2 }, one: {} }"])(
+  "keeps two criteria that select the same nodes in only one of %s",
+  async (candidates) => {
+    const result = await run(
+      `\n  seeds: 3\n  candidates: ${candidates}\n  minimize: [cost of api, cost of api1]`,
+      "\nprices: { replicaHour: 0.1 }\nservices: { api: { serviceTime: 1ms } }\nclients: { users: { calls: api, rate: 5/s } }\nrun: { until: 2s }",
+    );
+    const costsAt = (index: number) =>
+      column(result, index).map(({ estimate }) => Math.round(estimate!.value));
+    expect([new Set(costsAt(0)), costsAt(1)]).toEqual([new Set([73, 146]), [73, 73]]);
+  },
+);
+
+it("warns that the cost of a sharded system omits its router", async () => {
+  const { notes } = await run(
+    "\n  seeds: 1\n  minimize: cost of db",
+    "\nprices: { crossZoneGB: 1 }\nservices: { db: { program: single-node, shards: 2 } }\nclients: { users: { calls: db, rate: 5/s, keys: 10 } }\nrun: { until: 1s }",
+  );
+  expect(notes.join()).toContain("omits the responses that its router sends");
+});
+
 it("warns that closed-loop clients make a slow design look cheap", async () => {
   const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
   expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");

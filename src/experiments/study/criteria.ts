@@ -1,5 +1,5 @@
 /** The criteria by which a quality scenario evaluates designs: its requirements, and its metrics without a limit. */
-import { isDeepEqual, literalNumber, referencesIn, withoutKeys } from "../../base/index.ts";
+import { literalNumber, referencesIn } from "../../base/index.ts";
 import {
   argumentsToClauses,
   boundedBelow,
@@ -74,11 +74,12 @@ export function criteriaOf({ claims, metrics }: Scenario, maximized: readonly st
     criterion: { label: text, isRequired: false, metric: text, isHigherBetter: maximized.includes(text) },
     objective: { request, bounded: [...required, ...compared] },
   }));
+  // Only the text is compared, because the nodes that it selects differ between candidates.
   const repeats = (one: ParsedCriterion, other: ParsedCriterion): boolean =>
     one.criterion.label === other.criterion.label ||
     (one.claim === undefined &&
       one.criterion.isHigherBetter === other.criterion.isHigherBetter &&
-      isDeepEqual(one.objective!.request, withoutKeys({ ...other.objective?.request }, ["text"])));
+      one.criterion.metric === other.criterion.metric);
   return [...requirements, ...objectives]
     .filter((one, index, all) => !all.slice(0, index).some((earlier) => repeats(one, earlier)))
     .map((one) => (isLongTerm(one) ? { ...one, criterion: { ...one.criterion, isLongTerm: true } } : one));

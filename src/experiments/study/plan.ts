@@ -347,6 +347,11 @@ class Planner {
         text: "`throughput` includes failed requests. To count only successful ones, use `goodput`.",
         cell: where,
       });
+    for (const system of findUnbilledRouters(scenario, criteria))
+      this.#warnings.push({
+        text: `The cost of "${system}" omits the responses that its router sends across zones and regions. Compare the total \`cost\`.`,
+        cell: where,
+      });
     for (const system of findUnreached(scenario))
       this.#warnings.push({
         text: `No request reaches "${system}", but it still counts in costs and metrics. ${REMOVAL_ADVICE}.`,
@@ -577,6 +582,15 @@ function findUnstatedKeys({ written, document }: Scenario): string | undefined {
     ) ?? [];
   const path = ["clients", name ?? "", "keys"];
   return isKeyed && name !== undefined && defaultAt(path, written) === 1 ? formatPath(path) : undefined;
+}
+
+/** Returns the sharded systems whose traffic a criterion bills by their name, which selects only the shards. */
+function findUnbilledRouters({ document }: Scenario, criteria: readonly Criterion[]): string[] {
+  if ((document.prices?.crossZoneGB ?? document.prices?.crossRegionGB) === undefined) return [];
+  const named = criteria.flatMap(
+    ({ metric = "" }) => /^(?:traffic-)?cost .*?\bof (\S+)/.exec(metric)?.[1] ?? [],
+  );
+  return named.filter((name) => systemsOf(document).some(({ settings }) => settings.shardOf === name));
 }
 
 /** Returns the systems that serve clients, but that no request can reach. */
