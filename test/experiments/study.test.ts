@@ -1245,7 +1245,7 @@ it.each(["{ one: {}, two: { services.api.replicas: 2 } }", "{ two: { services.ap
 it("warns that the cost of a sharded system omits its router", async () => {
   const { notes } = await run(
     "\n  seeds: 1\n  minimize: cost of db",
-    "\nprices: { crossZoneGB: 1 }\nservices: { db: { program: single-node, shards: 2 } }\nclients: { users: { calls: db, rate: 5/s, keys: 10 } }\nrun: { until: 1s }",
+    "\nprices: { crossZoneGB: 1 }\nservices: { db: { program: single-node, shards: { count: 2 } } }\nclients: { users: { calls: db, rate: 5/s, keys: 10 } }\nrun: { until: 1s }",
   );
   expect(notes.join()).toContain("omits the responses that its router sends");
 });

@@ -522,10 +522,22 @@ clients: { users: { calls: api, rate: 5/s, policy: { timeout: 1s }, slo: 99.9% }
 faults: [{ at: 5s, reconfigure: api, to: { errorRate: ${rate} } }]
 run: { until: 20s }`,
       );
-      expect(text).toContain("too few requests to show that it meets its SLO");
+      expect(text).toContain("too few requests to show that the system meets its SLO");
       expect(text).not.toMatch(/none causes|it recovers on its own/);
     },
   );
+
+  it("counts no run as recovered while a permanent error rate exceeds the budget", async () => {
+    const text = await textOf(
+      "runbook",
+      `services: { api: { concurrency: 8, serviceTime: 5ms } }
+clients: { u: { calls: api, rate: 20/s, policy: { timeout: 500ms }, slo: 99.9% } }
+faults: [{ at: 5s, reconfigure: api, to: { errorRate: 2% } }]
+run: { until: 20s }`,
+    );
+    expect(text).toContain("The fault persists");
+    expect(text).not.toMatch(/Runs recovered|degraded until|1 µs/);
+  });
 
   it.each(["0/s", "1/min"])("does not call a crash harmless at a load of %s", async (rate) => {
     const text = await textOf(

@@ -63,8 +63,11 @@ export interface FailureStudy extends IsolatedFailure {
   readonly normalHarms: readonly Harm[];
   readonly symptoms: readonly Symptom[];
   readonly recovery: Recovery | undefined;
-  /** Set if the system keeps up with its load under a fault that persists, but is not shown to meet its SLO. */
-  readonly lastingSlo: "missed" | "unknown" | undefined;
+  /**
+   * Set if a fault persists, and the recovery verdict would overlook its effect on an SLO. With `suspect`, too many
+   * requests are bad, but so few that it can be chance. With `untested`, the requests are too few to show the SLO.
+   */
+  readonly lastingSlo: "missed" | "suspect" | "untested" | undefined;
   /** The time at which the system is back to normal, if it recovers. */
   readonly recoveredUs: number | undefined;
   readonly diagnosis: Diagnosis | undefined;
@@ -227,10 +230,10 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
   const harms = harmsOf(impact).filter(
     ({ id, value }) => value > MIN_INCREASE * (harmOf(usual, id)?.value ?? 0),
   );
+  const disturbances = disturbancesOf(run.cluster, untilUs);
   // Scripted requests are not a disturbance, and a curve can change the load too slowly to be one.
   const onsetUs =
-    disturbancesOf(run.cluster, untilUs).find(({ hadEffect }) => hadEffect)?.fromUs ??
-    (harms.length > 0 ? 0 : undefined);
+    disturbances.find(({ hadEffect }) => hadEffect)?.fromUs ?? (harms.length > 0 ? 0 : undefined);
   const symptoms =
     onsetUs === undefined || exceededLimit !== undefined
       ? ok([])
@@ -242,10 +245,9 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
   }))
     .filter(({ atUs }) => atUs < Infinity)
     .sort((a, b) => a.atUs - b.atUs);
-  const lastingSlo =
-    recovery?.kind === "recovered" && recovery.hasLastingFault === true
-      ? judgeFinalSlo(run, onsetUs ?? 0)
-      : undefined;
+  const isKeepingUp = recovery?.kind === "recovered" && recovery.hasLastingFault === true;
+  const isOpen = recovery?.kind === "inconclusive" && disturbances.some(({ isLasting }) => isLasting);
+  const lastingSlo = isKeepingUp || isOpen ? judgeFinalSlo(run, onsetUs ?? 0, isKeepingUp) : undefined;
   return ok({
     ...failure,
     lastingSlo,
@@ -257,7 +259,7 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     symptoms: symptoms.value,
     recovery,
     recoveredUs:
-      recovery?.kind === "recovered" && lastingSlo !== "missed"
+      recovery?.kind === "recovered" && (lastingSlo ?? "untested") === "untested"
         ? (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)
         : undefined,
     diagnosis,
@@ -268,23 +270,28 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
 
 /** Fewer bad requests can be due to chance. */
 const MIN_BAD = 5;
+/** A recovery verdict notices a larger fraction of bad requests. */
+const MAX_OVERLOOKED = 0.1;
 
 /**
  * Judges the SLOs in the last quarter of the time after an onset. One is missed if it has too many bad requests, and over
- * twice the fraction that it had before. One that the scenario states is unknown if the requests are too few to show it.
+ * twice the fraction that it had before. One that the scenario states is untested if the requests are too few to show it.
  */
-function judgeFinalSlo({ cluster }: Run, onsetUs: number): FailureStudy["lastingSlo"] {
+function judgeFinalSlo({ cluster }: Run, onsetUs: number, isKeepingUp: boolean): FailureStudy["lastingSlo"] {
   const { untilUs } = cluster.spec;
   const verdicts = measureSlos(cluster, [onsetUs, (onsetUs + 3 * untilUs) / 4, untilUs]).map(
     ({ target, isConfigured, completed: [onset, late, end] }) => {
       const bad = end!.bad - late!.bad;
       const total = bad + end!.good - late!.good;
       const usual = onset!.bad / Math.max(1, onset!.bad + onset!.good);
-      if (bad > Math.max(1 - target, 2 * usual) * total) return bad >= MIN_BAD ? "missed" : "unknown";
-      return isConfigured && total > 0 && total < minSampleSize(target, CONFIDENCE) ? "unknown" : undefined;
+      if (!isKeepingUp && bad > MAX_OVERLOOKED * total) return undefined;
+      if (bad > Math.max(1 - target, 2 * usual) * total) return bad >= MIN_BAD ? "missed" : "suspect";
+      return isKeepingUp && isConfigured && total > 0 && total < minSampleSize(target, CONFIDENCE)
+        ? "untested"
+        : undefined;
     },
   );
-  return verdicts.includes("missed") ? "missed" : verdicts.find(Boolean);
+  return (["missed", "suspect", "untested"] as const).find((verdict) => verdicts.includes(verdict));
 }
 
 function planResponses(

@@ -159,7 +159,11 @@ async function respondTo(
   ): Promise<MitigationRanking> => {
     const comparison = new MitigationComparison({ ...options, seeds: SEEDS });
     await host.run(comparison, mitigationJobs({ ...source, set: [...source.set, ...set] }), label);
-    return comparison.result();
+    const ranking = comparison.result();
+    if ((study.lastingSlo ?? "untested") === "untested") return ranking;
+    // Runs that keep missing the SLO would count as recovered.
+    const strip = ({ recovered: _, recoveryTimeUs: __, ...one }: MitigationOutcome): MitigationOutcome => one;
+    return { ...ranking, baseline: strip(ranking.baseline!), mitigations: ranking.mitigations.map(strip) };
   };
   return {
     actions: actions && {
@@ -238,11 +242,6 @@ async function entrySection(
     ...list(facts.flatMap(([label, text]) => (text ? `**${label}:** ${text}` : []))),
     ...doc.figure(observed.charts[0]!, "without action", run),
     ...symptomTable(context, entry, entries),
-    ...(study.lastingSlo !== undefined
-      ? [
-          "The comparisons below count a run as recovered if it keeps up with its load, so they do not show whether it meets the SLO.",
-        ]
-      : []),
     "### During the incident",
     ...(actions === undefined
       ? ["No action was tried, because the failure begins at a random time. Give it a fixed `at`."]
@@ -272,7 +271,7 @@ async function entrySection(
 
 function describeRecovery({ recovery, recoveredUs, lastingSlo, onsetUs = 0, untilUs }: FailureStudy): string {
   if (lastingSlo !== undefined)
-    return `The fault persists. The system keeps up with its load, but ${lastingSlo === "missed" ? "keeps missing its SLO" : "the run has too few requests to show that it meets its SLO"}.`;
+    return `The fault persists, and ${lastingSlo === "missed" ? "the system keeps missing its SLO" : "the run has too few requests to show that the system meets its SLO"}.`;
   if (recovery === undefined) return "The run has no verdict on recovery.";
   if (recovery.kind === "inconclusive")
     return `Recovery is inconclusive: ${recovery.reason.replaceAll(/`|\.$/g, "")}.`;
@@ -398,7 +397,7 @@ function firstAction({ actions, study }: Entry): string {
       : study.recovery?.kind === "recovered"
         ? "None found; it recovers on its own"
         : "None found";
-  const count = best.recovered?.count ?? 0;
+  const count = best.recovered?.count ?? SEEDS;
   return (
     best.name +
     (count === SEEDS
@@ -438,7 +437,7 @@ function mitigationTable(
   const open = rest.filter((one) => !worse.includes(one) && isUndecided(one, baseline));
   const postponed = helpful.slice(0, MAX_MITIGATIONS).filter(({ isPostponed }) => isPostponed);
   return [
-    `${timing} ${helpful.length === 0 ? `None of those tried is shown to help.` : "They are ranked by the number of runs that recover, unless they make more requests fail. Overlapping intervals count as ties."}`,
+    `${timing} ${helpful.length === 0 ? `None of those tried is shown to help.` : baseline.recovered === undefined ? "Those that help have a higher availability." : "They are ranked by the number of runs that recover, unless they make more requests fail. Overlapping intervals count as ties."}`,
     ...(helpful.length === 0
       ? []
       : table([capitalize(noun), ...columns.map(([, heading]) => heading)], rows)),
