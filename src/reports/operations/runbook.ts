@@ -162,7 +162,10 @@ async function respondTo(
     const ranking = comparison.result();
     if ((study.lastingSlo ?? "untested") === "untested") return ranking;
     // Runs that keep missing the SLO would count as recovered.
-    const strip = ({ recovered: _, recoveryTimeUs: __, ...one }: MitigationOutcome): MitigationOutcome => one;
+    const strip = (one: MitigationOutcome): MitigationOutcome => {
+      const { recovered: _, recoveryTimeUs: __, ...others } = one;
+      return others;
+    };
     return { ...ranking, baseline: strip(ranking.baseline!), mitigations: ranking.mitigations.map(strip) };
   };
   return {
