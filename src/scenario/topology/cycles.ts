@@ -130,7 +130,7 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
  * Returns the behavior with the longest period if the window is too short for it, and undefined otherwise.
  */
 export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
-  return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario), ...rareClientsOf(scenario)]
+  return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario)]
     .sort((a, b) => b.periodUs - a.periodUs)
     .find(({ periodUs }) => periodUs * MIN_CYCLES > windowUs);
 }
@@ -140,7 +140,10 @@ export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | und
  * TTLs, and how long it must be. Returns undefined if it is long enough.
  */
 export function describeShortRun(scenario: Scenario, untilUs: number): string | undefined {
-  const cycle = findSlowCycle(scenario, untilUs);
+  const [cycle] = [findSlowCycle(scenario, untilUs) ?? [], rareClientsOf(scenario)]
+    .flat()
+    .filter(({ periodUs }) => periodUs * MIN_CYCLES > untilUs)
+    .sort((a, b) => b.periodUs - a.periodUs);
   return (
     cycle &&
     `the run is too short to average over a cycle: ${cycle.description}, so run.until must be at least ${formatDuration(MIN_CYCLES * cycle.periodUs)}`
