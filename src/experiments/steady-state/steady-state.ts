@@ -336,7 +336,7 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
       : undefined;
   if (temporary !== undefined)
     return `${temporary}; every client group must start within the first tenth of the run and never stop`;
-  const cycle = describeShortRun(scenario, cluster.spec.untilUs);
+  const cycle = describeShortRun(scenario, cluster.spec.untilUs, false);
   if (cycle !== undefined) return cycle;
   const beat = findClosedLoopBeat(scenario, cluster.spec.untilUs, regularCycles(run, groups));
   if (beat !== undefined) return `the run may not sample every phase of a cycle: ${beat}`;

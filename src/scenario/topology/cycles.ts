@@ -138,9 +138,16 @@ export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | und
 /**
  * Explains why a run of `untilUs` is too short to average over the scenario's periodic behavior, such as pauses or
  * TTLs, and how long it must be. Returns undefined if it is long enough.
+ *
+ * @param includesClients - Whether the requests of a rare client group count as a cycle. A caller that has the run's
+ *   history can find rare events of any kind instead.
  */
-export function describeShortRun(scenario: Scenario, untilUs: number): string | undefined {
-  const [cycle] = [findSlowCycle(scenario, untilUs) ?? [], rareClientsOf(scenario)]
+export function describeShortRun(
+  scenario: Scenario,
+  untilUs: number,
+  includesClients = true,
+): string | undefined {
+  const [cycle] = [findSlowCycle(scenario, untilUs) ?? [], includesClients ? rareClientsOf(scenario) : []]
     .flat()
     .filter(({ periodUs }) => periodUs * MIN_CYCLES > untilUs)
     .sort((a, b) => b.periodUs - a.periodUs);
