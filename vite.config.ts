@@ -131,6 +131,8 @@ function nodeConfig(): UserConfig {
           lightcone: "src/index.ts",
           ...nodeWorkerEntries(),
         },
+        // Omit the comments with each module's source path.
+        experimental: { attachDebugInfo: "none" },
         // Modules locate workers and scenarios by relative path, so all output files must be in one folder.
         output: {
           comments: { ...comments, jsdoc: false },
