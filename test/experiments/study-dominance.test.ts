@@ -1,4 +1,6 @@
 import { expect, it } from "vitest";
+import { Study } from "../../src/experiments/index.ts";
+import { runStudyJob } from "../../src/experiments/study/jobs.ts";
 import { study } from "../../src/index.ts";
 
 // Both designs acknowledge a message at once, and the smaller one costs less. A worker handles 10 messages per second.
@@ -46,3 +48,29 @@ study:
     expect(headline.includes("under different conditions")).toBe(dominatedBy.length > 0);
   },
 );
+
+it("does not pass a candidate whose long runs have not started when the study stops", () => {
+  const text = `lightcone: 2
+title: Test
+services: { api: { serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 100/s } }
+run: { until: 2s }
+study:
+  seeds: 3
+  candidates: { first: {}, last: { services.api.concurrency: 9 } }
+  require: metric(availability) > 90%`;
+  const experiment = new Study();
+  // The plan and the normal runs finish, and then only one long run.
+  for (const count of [1, 6, 1])
+    experiment.take(
+      experiment
+        .next()
+        .slice(0, count)
+        .map((job) => {
+          const result = runStudyJob({ file: "test.yaml", text, set: [] }, job);
+          if (!result.ok) throw new Error(result.error[0]!.problem);
+          return result.value;
+        }),
+    );
+  expect(experiment.result()!.candidates.map(({ verdict }) => verdict)).toEqual(["valid", "unknown"]);
+});

@@ -22,6 +22,8 @@ export interface CellRuns {
   readonly runs: StudyRun[];
   /** The runs that test whether the results hold in the long term. */
   readonly longRuns: StudyRun[];
+  /** Whether the study stopped before some of those runs. */
+  readonly awaitsLongRuns?: boolean;
   readonly perturbed: readonly (readonly [low: StudyRun[], high: StudyRun[]])[];
 }
 
@@ -106,7 +108,13 @@ export function analyzeStudy(
   const outcomeAt = (at: number, runs: readonly StudyRun[], longRuns: readonly StudyRun[] = []): Outcome =>
     outcomeOf(columns[at]!, { runs, longRuns }, places[at]!.index, confidence);
   const matrix = cells.map((row) =>
-    columns.map(({ scenario }, at) => outcomeAt(at, row[scenario]!.runs, row[scenario]!.longRuns)),
+    columns.map(({ scenario, isLongTerm }, at): Outcome => {
+      const { runs, longRuns, awaitsLongRuns } = row[scenario]!;
+      const outcome = outcomeAt(at, runs, longRuns);
+      return awaitsLongRuns === true && isLongTerm === true && outcome.status === "met"
+        ? { ...outcome, status: "unknown", isClose: false, reason: "its long runs have not finished" }
+        : outcome;
+    }),
   );
   // A reader scans a row or a column of the matrix. One level for both keeps all statements about a difference consistent.
   const level = perComparison(confidence, Math.max(columns.length, matrix.length - 1));

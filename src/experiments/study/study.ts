@@ -80,8 +80,15 @@ export class Study implements Experiment<StudyJob, StudyOutput> {
   /** Returns the result of the seeds that have finished, or undefined if none has. */
   result(): StudyResult | undefined {
     if (this.#doneSeeds === 0) return undefined;
+    // Once some cells have been tested in long runs, the others must not look better for lack of that test.
+    const waiting = new Set(this.#doneLongRuns === 0 ? [] : this.#pending.map(({ cell }) => cell));
     const cells = this.#cells.map((row) =>
-      row.map((cell) => ({ ...cell, runs: [...cell.runs], longRuns: [...cell.longRuns] })),
+      row.map((cell) => ({
+        ...cell,
+        runs: [...cell.runs],
+        longRuns: [...cell.longRuns],
+        awaitsLongRuns: waiting.has(cell),
+      })),
     );
     return analyzeStudy(this.plan!, cells, this.#options.confidence ?? CONFIDENCE);
   }

@@ -38,10 +38,12 @@ export function evaluateSlos(view: RunView): SloResult | undefined {
       const { good, bad, undecided, verdict } = attainmentOf(group, view);
       const { group: name = UNNAMED.client } = group.nodes[0]!.spec;
       const within = group.latencyUs === Infinity ? "" : ` within ${formatTime(group.latencyUs)}`;
+      // A request in flight that exceeds the latency threshold already counts as bad.
+      const counted = within === "" ? "completed " : "completed or late ";
       const share = good + bad === 0 ? "none" : formatPercent(good / (good + bad), 2, Math.floor);
       return {
         verdict,
-        detail: `${share} of the ${undecided > 0 ? "completed " : ""}requests of "${name}" succeeded${within} (SLO: ${Number((group.slo * 100).toPrecision(12))}%)`,
+        detail: `${share} of the ${undecided > 0 ? counted : ""}requests of "${name}" succeeded${within} (SLO: ${Number((group.slo * 100).toPrecision(12))}%)`,
       };
     });
   const verdict = (["missed", "undecided", "met"] as const).find((wanted) =>
