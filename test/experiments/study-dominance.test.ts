@@ -74,3 +74,70 @@ study:
     );
   expect(experiment.result()!.candidates.map(({ verdict }) => verdict)).toEqual(["valid", "unknown"]);
 });
+
+it.each([
+  ["goodput", 90, 100],
+  // 2,628,000 seconds a month at 100 requests per second. The second hop starts 1 s late.
+  ["request-cost", 0.9 * 262.8, 262.8],
+])("does not rank designs by the %s of requests that complete after the run", async (metric, low, high) => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+prices: { millionRequests: { db: 1 } }
+services:
+  api: { concurrency: 1000, endpoints: { get: [{ serviceTime: 1ms }, { call: db }] } }
+  db: { concurrency: 1000, serviceTime: 1us }
+clients: { users: { calls: api, rate: 100/s, arrivals: constant, mix: { get: 1 }, policy: { timeout: 5s } } }
+network: { latency: 0ms }
+run: { until: 10s }
+study:
+  seeds: 3
+  candidates: { fast: {}, slow: { services.api.endpoints.get: [{ serviceTime: 1s }, { call: db }] } }
+  scenarios: { pause: { faults: [{ at: 3s, pause: db, for: 10ms }], ${metric === "goodput" ? "maximize" : "minimize"}: ${metric} } }
+`);
+  const [fast, slow] = candidates.map(({ scenarios }) => scenarios[0]!.criteria[0]!);
+  expect(slow!.range![0] / low).toBeCloseTo(1, 2);
+  expect(slow!.range![1] / high).toBeCloseTo(1, 2);
+  expect([fast, slow].map((one) => one!.versusBest?.order)).not.toContain("worse");
+});
+
+it("does not confirm a cost while a stopped consumer defers the billed work", async () => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+prices: { millionRequests: { db: 100 } }
+services:
+  jobs: { program: queue, consumer: worker }
+  worker: { serviceTime: 5ms, calls: db }
+  db: { serviceTime: 1ms }
+clients: { users: { calls: jobs, rate: 50/s, mix: { write: 1 } } }
+faults: [{ at: 0s, crash: worker }]
+run: { until: 10s }
+study: { seeds: 3, require: "metric(cost) < 8000" }
+`);
+  expect(candidates[0]!.verdict).toBe("unknown");
+});
+
+it.each([
+  ["read", "unknown"],
+  ["write", "valid"],
+])("confirms that no write is lost only if there are writes (%s)", async (operation, verdict) => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+services: { db: { program: raft, nodes: 3 } }
+clients: { users: { calls: db, rate: 20/s, from: 1s, mix: { ${operation}: 1 } } }
+run: { until: 3s }
+study: { seeds: 3, require: "metric(discarded-writes) == 0" }
+`);
+  expect(candidates[0]!.verdict).toBe(verdict);
+});
+
+it("warns if a fault replaces the setting in which the candidates differ", async () => {
+  const { notes } = await study(`lightcone: 2
+title: Test
+services: { api: { serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 20/s } }
+faults: [{ at: 1s, reconfigure: api, to: { serviceTime: 5ms } }]
+run: { until: 2s }
+study: { seeds: 1, candidates: { a: {}, b: { services.api.serviceTime: 2ms } }, minimize: latency p50 }
+`);
+  expect(notes).toContainEqual(expect.stringMatching(/^"b".*replaces services.api.serviceTime/));
+});

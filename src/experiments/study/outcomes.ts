@@ -296,7 +296,7 @@ function meanOf(criterion: Criterion, values: readonly number[], confidence: num
 
 function statusOf(
   criterion: Criterion,
-  { observations, estimate, isLowerBound, tooFew }: Outcome,
+  { observations, estimate, range, isLowerBound, tooFew }: Outcome,
 ): RequirementStatus {
   const [passed, failed] = ["valid", "invalid"].map(
     (verdict) => observations.filter((one) => one.verdict === verdict).length,
@@ -309,6 +309,8 @@ function statusOf(
   if (failed === 0) return "unknown";
   if (!limitsAverage(criterion)) return "missed";
   if (failed === observations.length) return isWithinNoise ? "borderline" : "missed";
+  if (range !== undefined && range[0] <= limit && limit <= range[1] && passed + failed < observations.length)
+    return "unknown";
   if (isHigherBetter ? (high ?? Infinity) < limit && !isLowerBound : (low ?? 0) > limit) return "missed";
   // A percentile is infinite if slightly too many requests fail, so that one such run says little about the others.
   if (estimate?.value === Infinity && (passed === 0 || !/ p[\d.]+\b/.test(criterion.metric!)))

@@ -326,6 +326,18 @@ class Planner {
         text: `The candidate sets ${load.setting[0]}, so the designs may not get the same load.`,
         cell: where,
       });
+    for (const { setting } of design) {
+      const [section, system, ...option] = this.#resolve(setting[0]);
+      const isReconfigured = scenario.document.faults.some(
+        (fault) =>
+          "reconfigure" in fault &&
+          !fault.disabled &&
+          fault.reconfigure.includes(String(system)) &&
+          Object.hasOwn(fault.to, option[0] ?? ""),
+      );
+      const text = `A \`reconfigure\` fault replaces ${setting[0]}, so the candidate's value applies only until then.`;
+      if (section === "services" && isReconfigured) this.#warnings.push({ text, cell: where });
+    }
     for (const { setting } of settings) {
       const path = this.#resolve(setting[0]);
       const [before, after] = [this.#base, scenario].map(({ written }) =>

@@ -225,7 +225,7 @@ function argumentsOf(
     )
       return `Neutral, because ${label} is ${value}, but it serves ${formatPercent(shortfall, 0)} fewer requests in full than another option.`;
     if (outcome.versusBest?.isContradicted === true)
-      return `Neutral, because ${label} is ${value}${outcome.status === "met" ? ", which meets the requirement" : ""}, and ${versus}.`;
+      return `Undecided, because ${label} is ${value}${outcome.status === "met" ? ", which meets the requirement" : ""}, and ${versus}.`;
     if (outcome.transient !== undefined)
       return `Undecided, because ${label} is ${value}, but longer runs can change that.`;
     if (isBest && !(isTied && column.isRequired))

@@ -72,14 +72,13 @@ export function findCostDrift(view: RunView): string | undefined {
 
 /** Returns whether the load cannot change a monthly cost, because nothing scales and nothing is billed by use. */
 export function isFixedCost(view: RunView): boolean {
-  const used = usageCost(
-    view,
-    (usage, prices) =>
-      usage.requests * prices.perRequest +
-      usage.zone * prices.perCrossZoneByte +
-      usage.region * prices.perCrossRegionByte,
+  const isBilledByUse = view.cluster.spec.billing!.prices.some(
+    (prices, id) =>
+      prices !== undefined &&
+      isSelected(id, prices, view) &&
+      prices.perRequest + prices.perCrossZoneByte + prices.perCrossRegionByte > 0,
   );
-  return used === 0 && view.cluster.nodes.every(({ spec }) => spec.slot === undefined);
+  return !isBilledByUse && view.cluster.nodes.every(({ spec }) => spec.slot === undefined);
 }
 
 function monthly(name: string, description: string, perMonth: (view: RunView) => number): Metric {

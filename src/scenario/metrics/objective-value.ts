@@ -40,6 +40,7 @@ import { describeStrandedUpdate } from "./stores/discarded-writes.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 const LATENCY = /^((?:read-|write-|cas-)?latency) (.+)$/;
+const USAGE_COSTS = ["request-cost", "traffic-cost"];
 /** The parts of the mean latency, such as `queue-time`. */
 const LATENCY_PARTS: ReadonlySet<string> = new Set(latencyBreakdownMetrics.map(({ name }) => name));
 const AVAILABILITY = "availability";
@@ -428,6 +429,12 @@ export interface Measurement {
   readonly requests?: number;
 }
 
+/** The value that a metric could have with the requests that it omits, and a description of those. */
+interface Omission {
+  readonly bound: number;
+  readonly note: string;
+}
+
 /** Like `costValue`, but keeps a value that a longer run could change, and gives the reason for a missing one. */
 export function measureObjective({ request, bounded }: Objective, run: RunView): Measurement {
   if (run.counted !== undefined && requiresHistory(request)) return { value: null, note: NO_HISTORY };
@@ -471,9 +478,9 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
     value === null
       ? undefined
       : coverage === undefined
-        ? findUncountedCalls({ request, bounded }, requests ?? 0, run)
+        ? (findUncountedCalls({ request, bounded }, requests ?? 0, run) ?? findLateWork(request, value, run))
         : findOmission({ request, bounded }, value, coverage, run);
-  if (omission !== undefined) ends.push(omission.worst);
+  if (omission !== undefined) ends.push(omission.bound);
   if (value !== null && coverage !== undefined)
     ends.push(withoutUnsent(request, bestCase ?? value, coverage, run));
   const note =
@@ -484,6 +491,34 @@ export function measureObjective({ request, bounded }: Objective, run: RunView):
     ...(note !== undefined && { note }),
     ...(transient !== undefined && { transient }),
     ...(requests !== undefined && { requests }),
+  };
+}
+
+/** A rate is reported as exact if the requests that complete after its time span change it by at most this fraction. */
+const MAX_LATE_WORK = 0.01;
+
+/**
+ * Returns the value of a rate or a cost if the requests in flight at the end counted too. A run starts empty, so no
+ * earlier requests make up for them. Returns undefined if they are too few to matter, or belong to a growing backlog.
+ */
+function findLateWork(request: MetricRequest, value: number, run: RunView): Omission | undefined {
+  const { name, fromUs = 0, toUs } = request;
+  const isRate = name === GOODPUT || name === "throughput";
+  const parts = name === "cost" ? USAGE_COSTS : USAGE_COSTS.filter((part) => part === name);
+  const isCost = name === COST_PER_SUCCESS || (parts.length > 0 && toUs === undefined);
+  if (fromUs > 0 || !(isRate || isCost)) return undefined;
+  const billed = sum(parts.map((part) => computeMetric({ ...request, name: part }, run) ?? 0));
+  if (parts.length > 0 && billed === 0) return undefined;
+  const scope = { ...(parts.length === 0 && request), name: GOODPUT };
+  const { view, backlog } = followUp(run, scope);
+  const successes = (computeMetric(scope, run)! * Math.min(toUs ?? Infinity, run.untilUs)) / 1e6;
+  const { covered } = computeCoverage({ ...startedInRun(scope, run), name: "latency p99" }, view)!;
+  const late = Math.round(covered - successes);
+  const added = (late / successes) * (parts.length > 0 ? billed : value);
+  if (backlog !== undefined || successes === 0 || added <= MAX_LATE_WORK * value) return undefined;
+  return {
+    bound: name === COST_PER_SUCCESS ? (value * successes) / covered : value + added,
+    note: `${pluralize(late, "request")} completed too late to count. Give the metric a \`from\` that exceeds the latency`,
   };
 }
 
@@ -504,7 +539,7 @@ const SAMPLE_SIZES: readonly (readonly [RegExp, readonly string[], { fromUs: 0 }
   [/^server-(latency |error|degraded)/, ["server-requests"]],
   [/^call-(latency |error|degraded)/, ["calls"]],
   [/^(stale-reads|fresh-reads|staleness|resurrected-keys)/, ["reads-ok"]],
-  [/^(degraded-rate|discarded-writes|lost-updates|lost-increments)$/, ["operations-ok"]],
+  [/^degraded-rate$/, ["operations-ok"]],
   [/^(requests-|unrouted-|acquire-|update-conflicts|connect-failures|late-responses)/, ["requests"]],
   // Queued work can come from requests before the metric's time span.
   [
@@ -519,6 +554,12 @@ const SAMPLE_SIZES: readonly (readonly [RegExp, readonly string[], { fromUs: 0 }
 ];
 
 function sampleSizeOf(request: MetricRequest, run: RunView): number | undefined {
+  if (/^(discarded-writes|lost-updates|lost-increments)$/.test(request.name)) {
+    const [all, reads] = ["operations-ok", "reads-ok"].map((name) =>
+      computeMetric({ ...request, name }, run),
+    );
+    return all! - reads!;
+  }
   const [, names = [], span] = SAMPLE_SIZES.find(([pattern]) => pattern.test(request.name)) ?? [];
   const counts = names.flatMap((name) => computeMetric({ ...request, ...span, name }, run) ?? []);
   return counts.length === 0 ? undefined : sum(counts);
@@ -534,7 +575,7 @@ function findUncountedCalls(
   { request, bounded }: Objective,
   ended: number,
   run: RunView,
-): { worst: number; note: string } | undefined {
+): Omission | undefined {
   const [, side, statistic] = /^(server|call)-(?:latency (.+)|error-rate)$/.exec(request.name) ?? [];
   if (side === undefined) return undefined;
   const errors = computeMetric({ ...request, name: `${side}-errors` }, run) ?? 0;
@@ -542,11 +583,11 @@ function findUncountedCalls(
   const stalled = countStalled(partOf(run, { fromUs, toUs }));
   const waiting = `it omits about ${pluralize(stalled, "client request")} that had not completed`;
   if (statistic === undefined)
-    return stalled === 0 ? undefined : { worst: (errors + stalled) / (ended + stalled), note: waiting };
+    return stalled === 0 ? undefined : { bound: (errors + stalled) / (ended + stalled), note: waiting };
   const failed = bounded.some(({ name }) => name === AVAILABILITY) ? 0 : errors;
   if (!exceedsUnserved(statistic, ended - errors, failed + stalled)) return undefined;
   const failing = `it omits ${pluralize(failed, "failed request")}. To allow failures, require a minimum availability`;
-  return { worst: Infinity, note: stalled > failed ? waiting : failing };
+  return { bound: Infinity, note: stalled > failed ? waiting : failing };
 }
 
 /**
@@ -559,7 +600,7 @@ function findOmission(
   value: number,
   { requests, covered }: Coverage,
   run: RunView,
-): { worst: number; note: string } | undefined {
+): Omission | undefined {
   const { name, of, fromUs = 0 } = request;
   const toUs = Math.min(request.toUs ?? Infinity, run.untilUs);
   const isLatency = isLatencyMetric(name);
@@ -583,11 +624,11 @@ function findOmission(
     const exceeds = (count: number): boolean =>
       exceedsUnserved(LATENCY.exec(name)?.[2] ?? "mean", covered, count);
     const longestMs = Math.max(...omissions.map(({ longestUs }) => longestUs)) / 1000;
-    return exceeds(omitted) ? { worst: exceeds(failing) ? Infinity : longestMs, note } : undefined;
+    return exceeds(omitted) ? { bound: exceeds(failing) ? Infinity : longestMs, note } : undefined;
   }
   const counted = requests + countUnsent(request, false, run);
   const sent = counted / (counted + omitted);
-  return { worst: name === AVAILABILITY ? value * sent : 1 - (1 - value) * sent, note };
+  return { bound: name === AVAILABILITY ? value * sent : 1 - (1 - value) * sent, note };
 }
 
 /**

@@ -132,6 +132,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   kill: ["crash"],
   stop: ["pause"],
   freeze: ["pause"],
+  stall: ["pause"],
   netsplit: ["partition"],
   disconnect: ["cut"],
   duration: ["for", "until"],
