@@ -141,3 +141,54 @@ study: { seeds: 1, candidates: { a: {}, b: { services.api.serviceTime: 2ms } }, 
 `);
   expect(notes).toContainEqual(expect.stringMatching(/^"b".*replaces services.api.serviceTime/));
 });
+
+// The means are 90 ms and 125 ms, but few runs reach the tail that makes the second one higher.
+it("neither confirms nor ranks means that depend on an unsampled tail", async () => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+services: { api: { concurrency: 10000, serviceTime: "lognormal(1ms, 3)" } }
+clients: { users: { calls: api, rate: 50/s, policy: { timeout: 1h } } }
+network: { latency: 0ms }
+run: { until: 10s }
+study:
+  seeds: 5
+  candidates: { lighter: {}, heavier: { services.api.serviceTime: "lognormal(5us, 4.5)" } }
+  require: metric(latency mean) < 110ms
+`);
+  expect(candidates.map(({ verdict, dominatedBy }) => [verdict, dominatedBy])).toEqual([
+    ["unknown", []],
+    ["unknown", []],
+  ]);
+});
+
+it("bills the reads of a quorum store whether or not their keys have been written", async () => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+prices: { crossRegionGB: 1 }
+services: { db: { program: quorum, nodes: 3, valueSize: 10kB } }
+network: { regions: { a: [db1], b: [db2], c: [db3] } }
+clients: { users: { calls: db, rate: 100/s, arrivals: constant, keys: 5000, mix: { read: 1 } } }
+run: { until: 2s }
+study: { seeds: 1, minimize: traffic-cost }
+`);
+  // Two remote replicas return 10 kB for each read, and a month has 2,628,000 s. Headers add about 2%.
+  const expected = (2 * 10e3 * 100 * 2_628_000) / 1e9;
+  expect(candidates[0]!.scenarios[0]!.criteria[0]!.estimate!.value / expected).toBeCloseTo(1, 1);
+});
+
+// Each round of gossip sends the whole state, which grows with the number of keys that have been written.
+it.each([
+  [100_000, "unknown"],
+  [2, "valid"],
+])("confirms a cost only if it has settled (%i keys)", async (keys, verdict) => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+prices: { crossRegionGB: 1 }
+services: { db: { program: quorum, nodes: 3, options: { antiEntropyInterval: 500ms } } }
+network: { regions: { a: [db1], b: [db2], c: [db3] } }
+clients: { users: { calls: db, rate: 20/s, arrivals: constant, keys: ${keys}, mix: { write: 1 } } }
+run: { until: 5s }
+study: { seeds: 3, require: "metric(traffic-cost) < 100000" }
+`);
+  expect(candidates[0]!.verdict).toBe(verdict);
+});

@@ -22,7 +22,7 @@ import {
   type CycleOptions,
   type Run,
 } from "../../scenario/index.ts";
-import { drawsNeeded, MIN_OCCURRENCES, type Estimand } from "./unsampled-tail.ts";
+import { distributionsIn, drawsNeeded, MIN_OCCURRENCES, type Estimand } from "./unsampled-tail.ts";
 
 interface Branch {
   readonly description: string;
@@ -442,30 +442,5 @@ function initialFaults({ cluster }: Sample, names: readonly string[]): Fault[] {
   const selected = new Set(names);
   return valuesOf(cluster.notes).flatMap(({ timeUs, fault }) =>
     timeUs === 0 && fault?.nodes.some((id) => selected.has(cluster.nameOf(id))) === true ? fault.fault : [],
-  );
-}
-
-const DISTRIBUTION_KINDS: Readonly<Record<Distribution["kind"], true>> = {
-  constant: true,
-  uniform: true,
-  exponential: true,
-  normal: true,
-  lognormal: true,
-  pareto: true,
-  percentiles: true,
-  mix: true,
-  sum: true,
-};
-
-/**
- * Returns the probability distributions found at any depth in a configuration object. Skips the `queueTimeout` option,
- * because drawing an unusually long timeout does not slow any request down.
- */
-function distributionsIn(value: unknown): Distribution[] {
-  if (typeof value !== "object" || value === null) return [];
-  const distribution = value as Distribution;
-  if (Object.hasOwn(DISTRIBUTION_KINDS, distribution.kind)) return [distribution];
-  return Object.entries(value).flatMap(([key, part]) =>
-    key === "queueTimeout" ? [] : distributionsIn(part),
   );
 }

@@ -67,6 +67,31 @@ export function drawsNeeded(
   return MIN_OCCURRENCES / tail;
 }
 
+const DISTRIBUTION_KINDS: Readonly<Record<Distribution["kind"], true>> = {
+  constant: true,
+  uniform: true,
+  exponential: true,
+  normal: true,
+  lognormal: true,
+  pareto: true,
+  percentiles: true,
+  mix: true,
+  sum: true,
+};
+
+/**
+ * Returns the probability distributions found at any depth in a configuration object. Skips the `queueTimeout` option,
+ * because drawing an unusually long timeout does not slow any request down.
+ */
+export function distributionsIn(value: unknown): Distribution[] {
+  if (typeof value !== "object" || value === null) return [];
+  const distribution = value as Distribution;
+  if (Object.hasOwn(DISTRIBUTION_KINDS, distribution.kind)) return [distribution];
+  return Object.entries(value).flatMap(([key, part]) =>
+    key === "queueTimeout" ? [] : distributionsIn(part),
+  );
+}
+
 function dominatesVariance(points: readonly Point[], tail: number): boolean {
   const all = momentsOf(points, Infinity);
   const sampled = momentsOf(points, upperQuantile(points, tail));

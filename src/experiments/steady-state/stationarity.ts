@@ -1,4 +1,4 @@
-import { formatDuration } from "../../base/index.ts";
+import { groupDigits, formatDuration } from "../../base/index.ts";
 import { describeFault, type Distribution, type PlannedFault } from "../../runtime/index.ts";
 import {
   clientGroupsOf,
@@ -8,6 +8,7 @@ import {
   systemsOf,
   type Scenario,
 } from "../../scenario/index.ts";
+import { distributionsIn, drawsNeeded } from "../rare-event/unsampled-tail.ts";
 
 /** The workload options that can make the load change over time, such as a start time, an end time or a rate curve. */
 interface LoadSchedule {
@@ -108,8 +109,10 @@ export function findLateLoad({ document }: Scenario, untilUs: number): string | 
  * - A plain delay, such as network latency, has a shape of at most 2.
  * - A `serviceTime` has a shape of at most 3. The variance of the queueing delay depends on the third moment of the
  *   service time (Pollaczek–Khinchine).
+ *
+ * @param draws - If given, also finds any distribution whose variance comes from values that so few draws rarely reach.
  */
-export function findHeavyTail(scenario: Scenario): string | undefined {
+export function findHeavyTail(scenario: Scenario, draws?: number): string | undefined {
   const { network, disk } = compile(scenario);
   const owners = [
     ...systemsInUse(scenario.document).map(
@@ -121,6 +124,11 @@ export function findHeavyTail(scenario: Scenario): string | undefined {
   for (const [owner, settings] of owners) {
     const shape = findHeavyShape(settings, 2);
     if (shape !== undefined) return `${owner} has a Pareto distribution with shape ${shape}`;
+    const [needed] = draws
+      ? distributionsIn(settings).flatMap((one) => drawsNeeded(one, draws, "mean") ?? [])
+      : [];
+    if (needed !== undefined)
+      return `${owner} has a distribution whose tail shows only in about ${groupDigits(Math.round(Number(needed.toPrecision(2))))} requests`;
   }
   return undefined;
 }

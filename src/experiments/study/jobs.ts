@@ -100,6 +100,8 @@ export interface Observation extends Measurement {
   readonly partRequests?: readonly (number | null)[];
   /** In a long run, the same criterion for the time that a normal run does not cover. */
   readonly later?: Observation & { readonly fromUs: number };
+  /** In a long run, the value for its second half. */
+  readonly last?: number | null;
 }
 
 type Report = ReturnType<typeof evaluateRun>;
@@ -124,14 +126,23 @@ export function runStudyJob(source: SweepSource, job: StudyJob): Result<StudyOut
   // A limit on a count applies to a period of the normal duration. Other limits use all of the remaining time.
   const delaysUs = criteria.map((one) => (isCountLimit(one) ? long.value.untilUs - untilUs : untilUs));
   const delayed = criteria.map((one, at) => delayCriterion(one, delaysUs[at]!));
+  const halves = criteria.flatMap(({ criterion, objective }, at) =>
+    objective && isAverage(criterion)
+      ? { at, ...delayCriterion({ criterion, objective }, Math.floor(long.value.untilUs / 2)) }
+      : [],
+  );
   const document = { ...long.value.document, checks: undefined };
-  const run = measure({ ...long.value, document }, [...criteria, ...delayed], job.seed, true);
+  const run = measure({ ...long.value, document }, [...criteria, ...delayed, ...halves], job.seed, true);
+  const last = new Map(
+    halves.map(({ at }, index) => [at, run.observations[2 * criteria.length + index]!.value]),
+  );
   return ok({
     ...run,
     set,
     observations: criteria.map((_, at) => ({
       ...run.observations[at]!,
       later: { ...run.observations[criteria.length + at]!, fromUs: delaysUs[at]! },
+      last: last.get(at) ?? null,
     })),
     ...(triggersOf(normal.value, job.seed).length > 0 && { hasIncident: true }),
   });

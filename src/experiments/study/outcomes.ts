@@ -75,6 +75,11 @@ const MIN_AVERAGED = 100;
 /** A difference within the noise counts as none only if it is less than this fraction of the value. */
 const EQUIVALENCE_MARGIN = 0.05;
 
+/**
+ * An average has settled if its change in the second half of a long run is at most this fraction of its change since a
+ * normal run. A linear trend gives 4/9.
+ */
+const MAX_LATE_CHANGE = 0.2;
 /** A lead in a count is temporary if a long run keeps less than this fraction of it. */
 const MIN_KEPT_LEAD = 0.75;
 /** The same fraction for an average. It is lower, because the long runs draw new noise. */
@@ -111,7 +116,13 @@ function withLongRuns(
     : estimate?.value === 0 && change > 0;
   const early = mean(outcome.observations.slice(0, longRuns.length).map((one) => lowValueOf(one) ?? 0));
   const unfinished = longRuns.find(({ isUnfinished }) => isUnfinished)?.observations[index]!.note;
-  const transient = unfinished ?? transientOf(observations.map(({ later }) => later!));
+  // Whatever its cause, a trend that lasts through the long runs can go on after them.
+  const lateChange = mean(observations.map(({ later, last }) => (last ?? NaN) - (later!.value ?? NaN)));
+  const drift =
+    differs && !isBetter && hasIncident !== true && lateChange / change > MAX_LATE_CHANGE
+      ? "the value is still getting worse at the end"
+      : undefined;
+  const transient = unfinished ?? transientOf(observations.map(({ later }) => later!)) ?? drift;
   const run = `a run of ${formatTime(untilUs)}`;
   const long = { untilUs, set, value, early, differs, hasIncident: hasIncident === true };
   const extended = {
@@ -133,7 +144,7 @@ function withLongRuns(
   if (unfinished !== undefined)
     return status === "met" ? undecided(`${run} could not confirm it: ${unfinished}. ${advice}`) : extended;
   const later = observations.map((one) => one.later!);
-  if (status === "met") {
+  if (status === "met" || (status === "borderline" && differs && !isBetter)) {
     // A metric can cover clients that have stopped by then.
     const failed = later.findIndex(
       (one) => one.verdict === "invalid" && (one.value ?? one.bounds) !== undefined,
@@ -158,8 +169,8 @@ function withLongRuns(
         delayed,
       );
     const open = later.findIndex(({ isUnconfirmed }) => isUnconfirmed);
-    const why = later[open]?.evidence?.replace(/^metric\(.*?\) is unknown: /, "");
-    return why === undefined ? extended : undecided(`${run} does not confirm it: ${why}`, open);
+    const why = later[open]?.evidence?.replace(/^metric\(.*?\) is unknown: /, "") ?? drift;
+    return why === undefined ? extended : undecided(`${run} does not confirm it: ${why}`, Math.max(0, open));
   }
   // A miss stands if an incident caused it, or if the requirement is not a limit on an average.
   if (status !== "missed" || hasIncident === true || !(criterion.parts ?? [criterion]).every(limitsAverage))
@@ -354,7 +365,7 @@ export function compareOutcomes(
   // A cost is extrapolated to a month, so both must be settled.
   const isOpen = isCostMetric(criterion.metric ?? "")
     ? isUnsettled(leader) || isUnsettled(follower)
-    : isUnsettled(leader) && !isUnsettled(follower);
+    : isUnsettled(leader) && (!isUnsettled(follower) || leader.transient !== follower.transient);
   if (isOrdered && isOpen) return { order: "unknown" };
   const [ahead, behind] = [leader.long, follower.long];
   if (ahead?.value === undefined || behind?.value === undefined) return comparison;
@@ -437,6 +448,10 @@ function compareBySeed(
   const [before, after] = sides.map(
     ({ observations }) => observations.filter((one) => rangeOf(one)[1] === Infinity).length,
   );
+  const [leader, follower] = order === "better" ? [other, reference] : [reference, other];
+  // A mean that has no upper bound can exceed any finite one, although most of its runs are lower.
+  if (!criterion.isHigherBetter && leader.isLowerBound && follower.estimate?.value !== Infinity)
+    return { order: "unknown" };
   return { order: order === "noise" || sign.value * (after! - before!) < 0 ? "unknown" : order };
 }
 

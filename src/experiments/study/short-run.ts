@@ -11,7 +11,7 @@ import {
   sum,
   type RateCurve,
 } from "../../base/index.ts";
-import { meanUs, type Distribution } from "../../kernel/index.ts";
+import { meanUs } from "../../kernel/index.ts";
 import {
   clientGroupsOf,
   estimateCapacity,
@@ -237,12 +237,12 @@ function describeSlowLeak(scenario: Scenario, untilUs: number): string | undefin
  * @param requests - The number of requests in the run.
  */
 export function describeRareDelay(scenario: Scenario, requests: number): string | undefined {
-  const cause = findHeavyTail(scenario) ?? findRareCase(scenario, requests, ["probability"]);
+  const cause = findHeavyTail(scenario, requests) ?? findRareCase(scenario, requests, ["probability"]);
   return cause && `${cause}, so the runs may understate the metric. Use a percentile`;
 }
 
 /**
- * Describes a step, an endpoint in a request mix, or a part of a distribution that too few of a run's requests reach.
+ * Describes a step or an endpoint in a request mix that too few of a run's requests reach.
  *
  * @param keys - The options that give the probability of a case.
  */
@@ -269,16 +269,12 @@ function findRareCase({ document }: Scenario, requests: number, keys: readonly s
 
 const sharesOf = (weights: readonly number[]): number[] => weights.map((weight) => weight / sum(weights));
 
-/** Returns the values of some options, and the probabilities of the parts of the `mix` distributions, in some settings. */
+/** Returns the values of the options with these keys, at any depth. */
 function probabilitiesIn(value: unknown, keys: readonly string[]): number[] {
   if (typeof value !== "object" || value === null) return [];
-  const distribution = value as Distribution;
-  return [
-    ...sharesOf(distribution.kind === "mix" ? distribution.parts.map(([weight]) => weight) : []),
-    ...Object.entries(value).flatMap(([key, part]) =>
-      keys.includes(key) ? Number(part) : probabilitiesIn(part, keys),
-    ),
-  ];
+  return Object.entries(value).flatMap(([key, part]) =>
+    keys.includes(key) ? Number(part) : probabilitiesIn(part, keys),
+  );
 }
 
 /** Describes a delivery delay, or in a run with faults a lease, that can postpone failures beyond the end of a run. */

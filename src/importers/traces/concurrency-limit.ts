@@ -14,6 +14,7 @@ import {
   addValue,
   countLeading,
   createMoments,
+  ln,
   popFromHeap,
   pushOnHeap,
   sum,
@@ -149,7 +150,7 @@ export function peakOverlap(
 
 /** Returns twice the negative log-likelihood of normal work times, apart from a constant. */
 export const residualOfWork = ({ count, squares }: Moments, toleranceUs: number): number =>
-  count === 0 ? 0 : count * Math.log(squares / count + toleranceUs * toleranceUs);
+  count === 0 ? 0 : count * ln(squares / count + toleranceUs * toleranceUs);
 
 function fitOf(
   replicas: readonly Visits[],
@@ -449,7 +450,8 @@ export function hasLock(replicas: readonly Visits[], toleranceUs: number): boole
 }
 
 /** The number of periods in which a limit is tested separately. */
-const [PERIODS, SHORT_PERIODS] = [4, 8];
+const PERIODS = 4;
+const SHORT_PERIODS = [8, 24];
 
 /**
  * Returns the limit of a FIFO queue, unless a period contradicts it. A pause makes too low a limit fit best, because
@@ -464,14 +466,22 @@ function fitSteadyLimit(replicas: readonly Visits[], peak: number, toleranceUs: 
   });
   const least = Math.max(0, ...periods.map(({ atLeast, isExact }) => (isExact ? atLeast : 0)));
   const isLowered = periods.at(-1)!.isExact && periods.at(-1)!.atLeast < whole.atLeast;
-  // A limit that was raised for a short time has too few waits to be fitted, but visits end before their predicted start.
-  const isExceeded = Array.from({ length: SHORT_PERIODS }).some((_, period) => {
-    const parts = replicas.map((visits) =>
-      partOf(visits, period / SHORT_PERIODS, (period + 1) / SHORT_PERIODS),
-    );
-    const { violations, waited } = fitOf(parts, (visits) => fifoWaitsOf(whole.atLeast, visits), toleranceUs);
-    return violations >= MIN_WAITED / 2 && violations > 2 * MAX_VIOLATIONS * waited;
-  });
+  // A limit that was raised for a short time has too few waits to be fitted. But visits end before their predicted start,
+  // or are no slower for their predicted wait.
+  const isExceeded = SHORT_PERIODS.some((length) =>
+    Array.from({ length }).some((_, period) => {
+      const parts = replicas.map((visits) => partOf(visits, period / length, (period + 1) / length));
+      const { violations, waited, slope, slopeError } = fitOf(
+        parts,
+        (visits) => fifoWaitsOf(whole.atLeast, visits),
+        toleranceUs,
+      );
+      return (
+        (violations >= MIN_WAITED / 2 && violations > 2 * MAX_VIOLATIONS * waited) ||
+        (waited >= MIN_WAITED && slope < 1 - Math.max(MAX_SLOPE_DEVIATION, Z * slopeError))
+      );
+    }),
+  );
   if (least <= whole.atLeast)
     return isLowered || (isExceeded && whole.isExact)
       ? { ...whole, isExact: false, hasContention: true }

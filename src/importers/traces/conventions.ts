@@ -2,6 +2,7 @@
  * Interprets a span by OpenTelemetry's semantic conventions, and by the older names of OpenTracing and Zipkin. Only the
  * attributes that are named here are read. None of them holds a URL's path, a query or a payload.
  */
+import { pow } from "../../base/index.ts";
 import type { Attributes, RawSpan } from "./span-formats.ts";
 
 /** `unanswered` is an HTTP call with neither a status code nor an error, such as a `fetch` that was aborted. */
@@ -151,7 +152,7 @@ export function samplingRateOf({ attributes }: RawSpan): number | undefined {
   const threshold = /(?:^|,)\s*ot=(?:[^,]*;)?th:([\da-f]{1,14})\b/.exec(
     attributes.get("w3c.tracestate") ?? "",
   )?.[1];
-  if (threshold !== undefined) return 1 - Number.parseInt(threshold, 16) / 16 ** threshold.length;
+  if (threshold !== undefined) return 1 - Number.parseInt(threshold, 16) / pow(16, threshold.length);
   const rate =
     attributes.get("sampler.type") === "probabilistic" ? Number(attributes.get("sampler.param")) : NaN;
   return rate > 0 && rate <= 1 ? rate : undefined;

@@ -1,6 +1,15 @@
 /** Describes measured durations as a distribution of the scenario format. */
 import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
-import { countLeading, formatDuration, mean, percentile, standardDeviation, sum } from "../../base/index.ts";
+import {
+  countLeading,
+  exp,
+  formatDuration,
+  ln,
+  mean,
+  percentile,
+  standardDeviation,
+  sum,
+} from "../../base/index.ts";
 
 /** Formats a duration with three significant digits. */
 export const formatMeasured = (us: number): string => formatDuration(Math.round(Number(us.toPrecision(3))));
@@ -33,15 +42,15 @@ export function fitDistribution(samplesUs: readonly number[], censoredUs: readon
       return quantileUs >= low! - slackUs && (quantileUs <= high! + slackUs || probability + error >= 1);
     });
   const sigma = Number(sigmaOf(sorted).toFixed(2));
-  const medianUs = meanUs / Math.exp((sigma * sigma) / 2);
+  const medianUs = meanUs / exp((sigma * sigma) / 2);
   if (gapsOf(sorted, meanUs).length > 0) return formatPercentiles(sorted, meanUs);
   const variation = standardDeviation(sorted) / meanUs;
-  if (Math.abs(variation - 1) < 0.15 && fits((probability) => -meanUs * Math.log(1 - probability)))
+  if (Math.abs(variation - 1) < 0.15 && fits((probability) => -meanUs * ln(1 - probability)))
     return `exponential(${formatMeasured(meanUs)})`;
   if (
     sigma > 0 &&
     medianUs >= 1 &&
-    fits((probability) => medianUs * Math.exp(sigma * normalQuantile(probability, 0, 1)))
+    fits((probability) => medianUs * exp(sigma * normalQuantile(probability, 0, 1)))
   )
     return `lognormal(${formatMeasured(medianUs)}, ${sigma})`;
   return formatPercentiles(sorted, meanUs);
@@ -58,7 +67,7 @@ function isConstant(sorted: readonly number[], meanUs: number): boolean {
 function sigmaOf(sorted: readonly number[]): number {
   const points = Array.from({ length: 19 }, (_, index) => (index + 1) / 20).map((probability) => ({
     x: normalQuantile(probability, 0, 1),
-    y: Math.log(Math.max(1, sorted[Math.ceil(probability * sorted.length) - 1]!)),
+    y: ln(Math.max(1, sorted[Math.ceil(probability * sorted.length) - 1]!)),
   }));
   return sum(points.map(({ x, y }) => x * y)) / sum(points.map(({ x }) => x * x));
 }
@@ -81,7 +90,7 @@ function withTail(sorted: number[], censoredUs: readonly number[]): number[] {
   const rankOf = (index: number): number => (0.5 + index * GOLDEN_RATIO) % 1;
   const tail = censoredUs
     .filter((us) => us >= knownUs)
-    .map((us, index) => us - scaleUs * Math.log(1 - rankOf(index)));
+    .map((us, index) => us - scaleUs * ln(1 - rankOf(index)));
   const known = [...sorted, ...tail].sort((a, b) => a - b);
   const others = censoredUs
     .filter((us) => us < knownUs)
@@ -113,7 +122,7 @@ function gapsOf(sorted: readonly number[], meanUs: number): Point[] {
     if (aboveUs - belowUs < Math.max(meanUs / 4, isRare ? belowUs : 0, 0.75 * spreadUs)) continue;
     const above = (100 * (length - at)) / length;
     const offset = Math.min(GAP_RANKS / 2, above / 10);
-    const digits = Math.ceil(-Math.log10(offset));
+    const digits = Math.ceil(-ln(offset) / Math.LN10 - 1e-9);
     const rankAt = (sign: number): number => Number((100 - above + sign * offset).toFixed(digits));
     points.push([rankAt(-1), belowUs], [rankAt(1), aboveUs]);
   }

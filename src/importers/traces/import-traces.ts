@@ -120,7 +120,7 @@ async function readFiles(
     }
     const damage = reader.end(name);
     spans += reader.spans;
-    isDamaged ||= !isIntact || (reader.spans > 0 && damage !== undefined);
+    isDamaged ||= !isIntact || (damage !== undefined && (reader.spans > 0 || files.length === 1));
     if (reader.spans === 0) notes.push(`${name} has no complete spans in a known format, and was ignored.`);
     else if (damage !== undefined && isIntact) notes.push(damage);
   }

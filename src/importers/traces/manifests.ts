@@ -253,7 +253,13 @@ class ManifestMerger {
         this.#ignore("traces do not show CPU time or memory use", manifest, "the resource limits");
       for (const key of PROBES) {
         if (!isRecord(container[key])) continue;
-        if (settings.has(key))
+        if ("tcpSocket" in container[key] || "exec" in container[key])
+          this.#ignore(
+            "a TCP or command probe does not queue with the requests, but a simulated one does",
+            manifest,
+            key,
+          );
+        else if (settings.has(key))
           this.#ignore("an earlier workload of the same service has that probe", manifest, key);
         else settings.set(key, measured(probeOf(key, container[key]), `${manifest.kind} ${manifest.name}`));
       }

@@ -1,5 +1,14 @@
 /** Finds timeouts, retries and outages in the calls between services. */
-import { formatPercent, mean, percentile, pluralize, standardDeviation, sum } from "../../base/index.ts";
+import {
+  formatPercent,
+  ln,
+  mean,
+  percentile,
+  pluralize,
+  pow,
+  standardDeviation,
+  sum,
+} from "../../base/index.ts";
 import { formatMeasured } from "./distribution.ts";
 import { callsOf, rootOf, type Endpoint, type Request } from "./requests.ts";
 import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
@@ -86,8 +95,7 @@ const isCausedByShedding = (request: Request): boolean =>
 
 /** Returns the Chernoff bound on the negative log-probability of so many failures at a steady rate. */
 export function surpriseOf(failures: number, count: number, rate: number): number {
-  const termOf = (seen: number, expected: number): number =>
-    seen === 0 ? 0 : seen * Math.log(seen / expected);
+  const termOf = (seen: number, expected: number): number => (seen === 0 ? 0 : seen * ln(seen / expected));
   return termOf(failures, count * rate) + termOf(count - failures, count * (1 - rate));
 }
 
@@ -123,7 +131,7 @@ export function markOutages(requests: readonly Request[]): number {
   if (otherFailures >= STEADY_FAILURES * others) return 0;
   const rate = Math.max(0, otherFailures) / others;
   const outages = bursts.filter(
-    (_, at) => surpriseOf(...counts[at]!, rate) > Math.log(sorted.length) + MIN_SURPRISE,
+    (_, at) => surpriseOf(...counts[at]!, rate) > ln(sorted.length) + MIN_SURPRISE,
   );
   let [next, marked] = [0, 0];
   for (const request of sorted) {
@@ -216,7 +224,7 @@ export function unknownPolicyOf(slowestUs: number, isTraced = true): Finding {
     basis: "assumed",
     detail: isTraced
       ? `lower bounds are a timeout of ${formatMeasured(slowestUs)} and 1 attempt`
-      : `${detail}; the slowest request took ${formatMeasured(slowestUs)}`,
+      : `${detail}; the slowest request outside outages took ${formatMeasured(slowestUs)}`,
     alternative: { timeout: timeout.alternative, retry: { maxAttempts: maxAttempts.alternative } },
     parts: new Map<string, Finding | Findings>([
       ["timeout", timeout],
@@ -499,7 +507,7 @@ function findLoweredAttempts(
   // Without a change, any order of these calls is equally likely.
   let surprise = 0;
   for (let at = 0; at < later; at++)
-    surprise += Math.log((stopped.length + longer.length - at) / (stopped.length - at));
+    surprise += ln((stopped.length + longer.length - at) / (stopped.length - at));
   if (surprise < MIN_SURPRISE) return undefined;
   const detail = `that of the last ${pluralize(later, "failed call")}; earlier calls made up to ${most}`;
   return { value, basis: "assumed", detail, alternative: most };
@@ -527,7 +535,7 @@ function findUnevenAttempts(
 }
 
 function unknownAttemptsOf(calls: number, failureRate: number, most: number, isUnused: boolean): Finding {
-  const failuresWith = (attempts: number): number => calls * failureRate ** attempts;
+  const failuresWith = (attempts: number): number => calls * pow(failureRate, attempts);
   const detail = isUnused ? "no call used them all" : "most failed calls ended sooner, as at a deadline";
   if (!isUnused || failuresWith(most) < 3 || failureRate > 0.9)
     return { value: most, basis: "lower bound", detail, alternative: most + 2 };
@@ -568,7 +576,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
   const last = later.findLastIndex(({ length }) => length >= (hasJitter ? MIN_BACKOFFS : 1));
   const lastGrowth =
     last < 0 ? Infinity : percentile(later[last]!, 0.5) / Math.max(1, percentile(first!, 0.5));
-  const isCapped = growth !== undefined && growth > 1.25 && lastGrowth < 0.7 * growth ** (last + 2);
+  const isCapped = growth !== undefined && growth > 1.25 && lastGrowth < 0.7 * pow(growth, last + 2);
   const cap = formatMeasured(Number((backoffUs * Math.max(1, isCapped ? lastGrowth : 1)).toPrecision(2)));
   // Use a round factor unless it differs by more than late timers and chance can explain.
   const error = 0.04 + (hasJitter ? (2 * (1 - lowest)) / Math.sqrt(second?.length ?? 1) : 0);
@@ -596,7 +604,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
   ];
   const fits = Array.from(Map.groupBy(waits, ({ index }) => index)).every(([index, group]) => {
     if (index > 0 && growth === undefined) return true;
-    const longestUs = backoffUs * Math.min(multiplier ** index, isCapped ? lastGrowth : Infinity);
+    const longestUs = backoffUs * Math.min(pow(multiplier, index), isCapped ? lastGrowth : Infinity);
     const all = group.toSorted((a, b) => a.atUs - b.atUs).map(({ us }) => us);
     // The latest waits show a change too late in the recording to affect the quantiles of all.
     return [all, all.slice(-2 * MIN_BACKOFFS)].every((some) =>

@@ -4,12 +4,13 @@ import {
   addValue,
   countLeading,
   createMoments,
-  type Moments,
+  exp,
   mean,
   percentile,
   popFromHeap,
   pushOnHeap,
   sum,
+  type Moments,
 } from "../../base/index.ts";
 import {
   findLimit,
@@ -726,7 +727,7 @@ function findPoolBeforeSpans(
   // By chance, a call starts that soon after an end about as often as the window fits between two ends.
   const chance = (size * (HANDOFF_US + 2 * toleranceUs)) / typicalUs;
   // The threshold is the probability of an end within the window if calls ended four times as often.
-  if (handoffs < Math.max(0.15, 1 - Math.exp(-4 * chance)) * filled) return undefined;
+  if (handoffs < Math.max(0.15, 1 - exp(-4 * chance)) * filled) return undefined;
   for (const call of delayed) waits.delayed.add(call);
   return { atLeast: size, isExact: true };
 }

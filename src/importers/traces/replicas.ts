@@ -1,5 +1,5 @@
 /** Counts the replicas of a service, and checks that they share its load evenly. */
-import { mean, percentile, sum } from "../../base/index.ts";
+import { ln, mean, percentile, sum } from "../../base/index.ts";
 import { Z } from "./concurrency-limit.ts";
 import { sortedOf } from "./policies.ts";
 import type { Request } from "./requests.ts";
@@ -98,7 +98,7 @@ function worksOf(requests: readonly Request[]): number[] {
  */
 function turnsOf(positions: readonly number[], total: number): Turn[] {
   const meanGap = (positions.at(-1)! - positions[0]! + 1) / positions.length;
-  const maxGap = 2 * meanGap * (Math.log(meanGap) + 1);
+  const maxGap = 2 * meanGap * (ln(meanGap) + 1);
   const turns: Turn[] = [];
   for (const at of positions)
     if (at - (turns.at(-1)?.[1] ?? -Infinity) <= maxGap) turns.at(-1)![1] = at;

@@ -70,6 +70,7 @@ export function findShedding(service: Service, toleranceUs: number): Shedding | 
     return { mean: moments.mean, error: Math.sqrt(moments.squares) / moments.count };
   });
   const isLoadDependent =
-    high!.mean - low!.mean > Math.max(0.1 * low!.mean, 5 * Math.hypot(high!.error, low!.error));
+    high!.mean - low!.mean >
+    Math.max(0.1 * low!.mean, 5 * Math.sqrt(high!.error * high!.error + low!.error * low!.error));
   return isLoadDependent ? { maxInFlight: undefined, rejected: failed.length } : undefined;
 }

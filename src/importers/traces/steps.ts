@@ -4,6 +4,7 @@ import {
   formatPercent,
   mean,
   percentile,
+  pow,
   reachable,
   standardDeviation,
   sum,
@@ -191,7 +192,7 @@ function leafSteps(
     finished.filter((one) => one.hasFailed === hasFailed).map(workOf),
   ) as [number[], number[]];
   const difference = Math.abs(mean(good) - mean(bad));
-  const error = Math.hypot(...[good, bad].map((times) => standardDeviation(times) / Math.sqrt(times.length)));
+  const error = Math.sqrt(sum([good, bad].map((times) => pow(standardDeviation(times), 2) / times.length)));
   if (good.length >= 5 && bad.length >= 5 && difference > 0.25 * mean(good) && difference > 4 * error)
     return [
       { probability: errorRate, serviceTime: fitDistribution(bad), errorRate: "100%" },
@@ -407,7 +408,8 @@ class StepBuilder {
     const independent = sum(
       Array.from(optional, ({ counts: { length } }) => (length / total) * (1 - length / total)),
     );
-    if (total >= MIN_CHOICES && standardDeviation(counts) ** 2 < independent / 2) this.caveats.add(DEPENDENT);
+    if (total >= MIN_CHOICES && pow(standardDeviation(counts), 2) < independent / 2)
+      this.caveats.add(DEPENDENT);
     for (const group of optional)
       for (const other of groups)
         if (

@@ -175,7 +175,8 @@ export function sizeBytes(message: AnyMessage, valueBytes?: number): number {
     case "Repair":
       return HEADER_BYTES + copyBytes(message.copy, valueBytes);
     case "ReadReply":
-      return HEADER_BYTES + (message.copy === null ? 0 : copyBytes(message.copy, valueBytes));
+      // A run starts with an empty store. As in the response to the client, a stated size applies to every key.
+      return HEADER_BYTES + (message.copy === null ? (valueBytes ?? 0) : copyBytes(message.copy, valueBytes));
     case "Digests":
       return HEADER_BYTES + ENTRY_BYTES * message.digests.length;
     case "Handoff":

@@ -203,6 +203,20 @@ it("does not measure a limit that is raised late in the recording", async () => 
   expect(text).toMatch(/concurrency: \d+ # assumed/);
 });
 
+it.each([
+  [96_000, "assumed"],
+  [Infinity, "measured"],
+])("a limit with short waits that is raised at %d ms is %s", async (raisedMs, basis) => {
+  const limited = slots(4);
+  const { text } = await importedSpans(
+    traces(3_360, 28, (t, _, random) => {
+      const work = 50 + 100 * random();
+      return request(t, (t < raisedMs ? limited(t, work) : t) + work, []);
+    }),
+  );
+  expect(text).toContain(`concurrency: 4 # ${basis}`);
+});
+
 it("assumes the attempts if two endpoints of a caller make different numbers", async () => {
   const { text } = await importedSpans(
     traces(1_200, 20, (t, index) => ({

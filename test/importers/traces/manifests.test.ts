@@ -78,6 +78,18 @@ describe("a Deployment", () => {
     expect(notes).toContain("the resource limits of Deployment reviews-v1");
   });
 
+  it.each(["tcpSocket: { port: 80 }", "exec: { command: [ls] }"])(
+    "ignores a probe with %s, which does not queue",
+    async (handler) => {
+      const { at, notes } = await imported([
+        CALM,
+        deployment("reviews-v1", "replicas: 2", `livenessProbe: { ${handler} }`),
+      ]);
+      expect(at("services.reviews-shop.livenessProbe")).toBeUndefined();
+      expect(notes).toContain("livenessProbe of Deployment reviews-v1");
+    },
+  );
+
   it("divides the lower bound of a limit among the replicas", async () => {
     const spans = Array.from({ length: 60 }, (_, at) => request(10 * at, 10 * at, 10 * at + 55));
     const { text } = await imported([toOtlp(spans), deployment("reviews", "replicas: 3")]);
