@@ -54,6 +54,26 @@ run: { until: 3s }`),
     ]);
   });
 
+  it("says that a result may be vacuous if no request succeeded", async () => {
+    const text = textOf(
+      await reportOf(
+        "design",
+        sourceOf(`
+title: All down
+cluster: { program: raft, nodes: 3 }
+workload: { clients: 1, script: [{ at: 1s, client: c1, write: [x, 1] }] }
+faults: [{ at: 0s, crash: all }]
+checks: [raft/log-matching]
+claims: [{ description: "Logs match.", expect: "check(raft/log-matching) == valid" }]
+run: { until: 3s }`),
+      ),
+    );
+    expect(
+      text.match(/\| Held without any successful request in 5 of 5 runs \| .* may be vacuous/g),
+    ).toHaveLength(2);
+    expect(text).not.toContain("Held in");
+  });
+
   it("says what was not tested, and has a section for each of its parts", async () => {
     const text = textOf(await reportOf("design", sourceOf(`title: Plain${SERVICE}`)));
     expect(text).toContain("No guarantee was tested.");

@@ -80,8 +80,16 @@ const VERDICTS = [
   ["invalid", "Violated"],
   ["unknown", "Undecided"],
   ["inapplicable", "Not applicable"],
+  ["vacuous", "Held without any successful request"],
   ["valid", "Held"],
 ] as const;
+
+/** A system that serves no request satisfies most safety properties, so such a run is not evidence for them. */
+function markVacuous(finding: Finding): Finding {
+  if (finding.verdict !== "valid" || finding.result.operations.ok > 0) return finding;
+  const detail = `No client request succeeded, so the result may be vacuous. ${finding.detail}`;
+  return { ...finding, verdict: "vacuous", detail };
+}
 
 function guaranteesSection({ doc, study }: ReportContext, results: readonly RunResult[]): string[] {
   const checks = results.flatMap((result) =>
@@ -106,7 +114,7 @@ function guaranteesSection({ doc, study }: ReportContext, results: readonly RunR
   );
   const rowsOf = (findings: readonly Finding[]): string[][] =>
     Array.from(
-      Map.groupBy(findings, ({ name }) => name),
+      Map.groupBy(findings.map(markVacuous), ({ name }) => name),
       ([name, own]) => {
         const [verdict, label] = VERDICTS.find(([one]) => own.some((found) => found.verdict === one))!;
         const matching = own.filter((found) => found.verdict === verdict);
