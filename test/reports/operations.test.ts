@@ -73,7 +73,8 @@ run: { until: 4s }`,
     const text = await textOf("capacity", thumbnails("serviceTime: 100ms", "8/s"));
     expect(text).not.toContain("may not help");
     // In an M/D/1 queue, P(wait > D) = 1 - (1 - ρ) exp(ρ), which is 2% at ρ = 0.188.
-    const [, low = "0", high] = /is missed already, at (?:(\S+) to )?(\S+) req/.exec(text)!;
+    const [, low = "0", high] =
+      /is missed already, at (?:(\S+) to |an unknown load of at most )?(\S+) req/.exec(text)!;
     expect(Number(low)).toBeLessThanOrEqual(1.88);
     expect(Number(high)).toBeGreaterThanOrEqual(1.88);
     const failing = await textOf("capacity", thumbnails("serviceTime: 250ms", "2/s"));
@@ -89,7 +90,9 @@ run: { until: 4s }`,
           `users: { calls: api, rate: 5/s, policy: { timeout: 1min }, slo: ${slo} }`,
         ),
       );
-    expect(await withTarget("99.99%")).toMatch(/too short to decide whether the SLO|or less/);
+    expect(await withTarget("99.99%")).toMatch(
+      /too short to decide whether the SLO|an unknown load of at most/,
+    );
     expect(await withTarget("90%")).toContain("(90%) holds up to that load");
   });
 
@@ -167,7 +170,7 @@ run: { until: 2s }`,
     it("promises no headroom if its initial entries outlast the runs", async () => {
       // In the steady state, 20 × 100,000 / (100,000 + 20 × 3,600) = 11.6 requests per second miss, which is an overload.
       const text = await planOf("capacity: 100000, ttl: 1h", "keys: 100000, mix: { read: 1 }");
-      expect(text).toMatch(/the limit is unknown|req\/s or less/);
+      expect(text).toMatch(/the limit is unknown|an unknown load of at most/);
       expect(text).toContain("utilizations can be much too low");
     });
 
@@ -180,8 +183,9 @@ run: { until: 2s }`,
 clients: { users: { calls: api, rate: 5/s, keys: 20000 } }
 run: { until: 2s }`,
       );
-      expect(text).toMatch(/db saturates at \S+ req\/s or more/);
+      expect(text).toMatch(/db saturates at an unknown load of at least \S+ req\/s/);
       expect(text).toContain('Longer runs can give higher limits: "api" is still filling');
+      expect(text).not.toMatch(/req\/s or more|up to that load/);
     });
 
     it("gives a lower bound if it cannot start warm", async () => {
@@ -195,7 +199,7 @@ run: { until: 2s }`,
 clients: { users: { calls: cache, rate: 5/s, keys: 100, mix: { read: 9, write: 1 }, policy: { timeout: 1min } } }
 run: { until: 2s }`,
       );
-      expect(text).toMatch(/api saturates at \S+ req\/s or more/);
+      expect(text).toMatch(/api saturates at an unknown load of at least \S+ req\/s/);
       expect(text).toContain('Longer runs can give higher limits: "cache" is still filling');
     });
 
@@ -208,7 +212,7 @@ run: { until: 2s }`,
       ],
     ])("gives an upper bound if the runs are too short for it (%s, %s)", async (cache, clients, reason) => {
       const text = await planOf(cache, clients);
-      expect(text).toMatch(/db saturates at \S+ req\/s or less/);
+      expect(text).toMatch(/db saturates at an unknown load of at most \S+ req\/s/);
       expect(text).toContain(`Longer runs can give lower limits: the warm cache "cache" ${reason}`);
     });
   });

@@ -185,11 +185,12 @@ function formatWhen(low: number, high: number, growth: Growth): string {
   return `${low <= 1 ? `within ${to!}` : `in ${formatRange(from!, to!)}`} ${growth.period}s`;
 }
 
+/** Formats the bounds of a limit, which are multiples of today's load. 0 and Infinity mean that a bound is unknown. */
 function formatLoad(low: number, high: number, { rate, hasClosedLoop }: GrowthPlan): string {
   const [scale, unit] = hasClosedLoop ? [1, "× today's clients"] : [rate, "req/s"];
   const [from, to] = [low, high].map((factor) => formatNumber(scale * factor));
-  if (high === Infinity) return `${from!} ${unit} or more`;
-  return low === 0 ? `${to!} ${unit} or less` : `${formatRange(from!, to!)} ${unit}`;
+  if (high === Infinity) return `an unknown load${low === 0 ? "" : ` of at least ${from!} ${unit}`}`;
+  return low === 0 ? `an unknown load of at most ${to!} ${unit}` : `${formatRange(from!, to!)} ${unit}`;
 }
 
 /** Such as "in 4.2 to 5.1 months, at 150 to 163 req/s". */
@@ -237,7 +238,13 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
   );
   if (missed.length === 0) {
     const holds = groups.size > 1 ? `The SLOs of ${names} hold` : `The SLO of ${names} holds`;
-    if (searches.every(({ slo, saturation }) => TOLERANCE * slo.low >= saturation.low && slo.low > 0))
+    // If a cache has not settled, the load at saturation is unknown.
+    if (
+      searches.every(
+        ({ slo, saturation, cacheDrift }) =>
+          TOLERANCE * slo.low >= saturation.low && slo.low > 0 && !cacheDrift,
+      )
+    )
       return `${holds} up to that load.`;
     const { low } = unionOf(searches.map((one) => one.slo));
     return low === 0

@@ -445,7 +445,7 @@ function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, bloc
   );
   const count = (incidents: number): string => groupDigits(Math.floor(incidents));
   return low <= 0
-    ? `${count(least! / high)} or more`
+    ? `at least ${count(least! / high)}`
     : formatEstimate({ value: left / value, low: least! / high, high: most! / low }, count);
 }
 
