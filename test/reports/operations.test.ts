@@ -555,6 +555,16 @@ run: { until: 20s }`,
     expect(text).toContain("The run has only 0 requests");
   });
 
+  it.each(["pause: users", "slow-node: users, add: 1ms"])("does not call %s harmless", async (fault) => {
+    const text = await textOf(
+      "runbook",
+      shop(`{ at: 4s, ${fault}, for: 3s }, { at: 9s, pause: db, for: 1ms }`),
+    );
+    expect(text).toContain("**none is known to cause significant harm**. For 1, the run does not tell.");
+    expect(text).toContain('is inconclusive: a fault stops or slows the client "users"');
+    expect(text).toContain("No significant harm on their own: pause db for 1 ms at 9 s.");
+  });
+
   it("says what to add to a scenario without a fault or a load", async () => {
     await expect(textOf("runbook", shop(""))).rejects.toThrow("add one to `faults`");
     await expect(

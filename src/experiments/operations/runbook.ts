@@ -27,6 +27,7 @@ import { planMitigations, runToEnd, type MitigationPlan } from "../mitigations/j
 import type { Mitigation } from "../mitigations/mitigation.ts";
 import { minSampleSize } from "../statistics/confidence-intervals.ts";
 import { cellSettingsOf, decisionSettingsOf, planStudy, type StudyPlan } from "../study/plan.ts";
+import { describeStalledClients } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
 import { findSymptoms, type Symptom } from "./symptoms.ts";
@@ -57,6 +58,8 @@ export interface FailureStudy extends IsolatedFailure {
   readonly untilUs: number;
   /** The number of requests that clients sent in the run. */
   readonly requests: number;
+  /** Describes a fault that keeps a client from sending. A run without harm then proves nothing. */
+  readonly stalled: string | undefined;
   /** The significant harms that the failure adds to those of a normal run. */
   readonly harms: readonly Harm[];
   /** The significant harms of the normal run. */
@@ -254,6 +257,7 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     onsetUs,
     untilUs,
     requests: operations.invoke,
+    stalled: describeStalledClients(failing.value),
     harms,
     normalHarms: harmsOf(usual),
     symptoms: symptoms.value,

@@ -92,10 +92,7 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
       ),
       ...open
         .slice(0, MAX_ENTRIES)
-        .map(
-          (one) =>
-            `${doc.link(capitalize(one.name), runOf(one))} does no significant harm within the run, but may later. ${one.requests < MIN_REQUESTS ? `The run has only ${pluralize(one.requests, "request")}.` : escape(describeRecovery(one))}`,
-        ),
+        .map((one) => `${doc.link(capitalize(one.name), runOf(one))} ${escape(describeOpen(one))}`),
       ...named("Also inconclusive", open.slice(MAX_ENTRIES)),
       ...named("Harmful too, but not analyzed", harmful.slice(MAX_ENTRIES)),
       ...named("Unknown, because the run exceeded `run.limits`", stopped),
@@ -115,11 +112,18 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
   ];
 }
 
-/** Returns whether a failure can cause harm after the end of its run. */
-const isOpen = ({ recovery, onsetUs, requests, lastingSlo }: FailureStudy): boolean =>
+/** Returns whether a failure can cause harm that its run does not show. */
+const isOpen = ({ recovery, onsetUs, requests, stalled, lastingSlo }: FailureStudy): boolean =>
+  stalled !== undefined ||
   requests < MIN_REQUESTS ||
   lastingSlo !== undefined ||
   (onsetUs !== undefined && recovery !== undefined && recovery.kind !== "recovered");
+
+function describeOpen(study: FailureStudy): string {
+  const { stalled, requests } = study;
+  if (stalled !== undefined) return `is inconclusive: ${stalled}.`;
+  return `does no significant harm within the run, but may later. ${requests < MIN_REQUESTS ? `The run has only ${pluralize(requests, "request")}.` : describeRecovery(study)}`;
+}
 
 const isLasting = ({ recovery, lastingSlo }: FailureStudy): boolean =>
   lastingSlo === "missed" || recovery?.kind === "not-recovered";
