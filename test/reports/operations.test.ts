@@ -773,6 +773,7 @@ faults: [{ at: 2s, crash: other, for: 1s }]
 run: { until: 10s }`,
     );
     expect(text).toMatch(/users \(SLO: 95%\).* The simulated incident uses (at least )?0% of/);
+    expect(text).toMatch(/^\| users \| .* \| (at least )?0% \| [^|]* \|$/m);
   });
 
   it("does not confirm an SLO for closed-loop clients that wait half of the time", async () => {

@@ -172,7 +172,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
         "Bad requests allowed",
         "As a total outage",
         "Normal operation would use",
-        ...(hasFaults ? ["One such run uses", "Such incidents that fit"] : []),
+        ...(hasFaults ? ["One such incident uses", "Such incidents that fit"] : []),
       ],
       groups.map((group) => {
         const { name, target, priorRate } = group.slo;
@@ -189,6 +189,9 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
         ];
       }),
     ),
+    ...(hasFaults
+      ? ["An incident uses the budget that its faults add to that of the same run without them."]
+      : []),
     "## Burn-rate alerts",
     ...alertTable(doc, runs, groups, run),
     ...list(
@@ -418,12 +421,9 @@ function addedUseOf({ runs, normal }: Pick<Group, "runs" | "normal">): number[] 
   return runs.map((one, at) => one.budgetUsed - (normal[at]?.budgetUsed ?? 0));
 }
 
-function formatUse(
-  { runs, isOngoing, inconclusive, blocked }: Group,
-  used = runs.map((one) => one.budgetUsed),
-): string {
+function formatUse({ runs, normal, isOngoing, inconclusive, blocked }: Group): string {
   if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
-  return `${isOngoing || (blocked ?? inconclusive) !== undefined ? "at least " : ""}${formatEstimate(meanOf(used), (part) => percent(Math.max(0, part)))}`;
+  return `${isOngoing || (blocked ?? inconclusive) !== undefined ? "at least " : ""}${formatEstimate(meanOf(addedUseOf({ runs, normal })), (part) => percent(Math.max(0, part)))}`;
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
@@ -476,7 +476,7 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   );
   const alerts =
     fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
-  return `${opening} The simulated incident uses ${formatUse(group, addedUseOf(group))} of its monthly error budget${ending}. ${alerts}${stalled === undefined ? "" : ` The incident can be worse: ${stalled}.`}`;
+  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}${stalled === undefined ? "" : ` The incident can be worse: ${stalled}.`}`;
 }
 
 /** Returns whether some runs spend the error budget significantly faster than a burn rate. */
