@@ -101,6 +101,7 @@ export * from "./scale/scaled-run.ts";
 export * from "./scale/scaled-threshold.ts";
 export { AssumptionRanking, type RankedAssumptions } from "./assumptions/ranking.ts";
 export { assumptionJobs } from "./runner/jobs.ts";
+export { finalRequestsOf, judgeFinalSlo, lateOf } from "./operations/final-slo.ts";
 export type { GrowthPlan, LoadBounds, LoadLimits, ResourceLimit } from "./operations/growth.ts";
 export type { IsolatedFailure, FailureStudy, Responses } from "./operations/runbook.ts";
 export type { Symptom } from "./operations/symptoms.ts";

@@ -22,13 +22,12 @@ import {
 } from "../../scenario/index.ts";
 import { faultCandidates, removalOf, triggersOf, type Candidate } from "../counterfactuals/candidates.ts";
 import { harmOf, harmsOf } from "../counterfactuals/evidence.ts";
-import { CONFIDENCE } from "../experiment.ts";
 import { planMitigations, runToEnd, type MitigationPlan } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
-import { minSampleSize } from "../statistics/confidence-intervals.ts";
 import { cellSettingsOf, decisionSettingsOf, planStudy, type StudyPlan } from "../study/plan.ts";
 import { describeStalledClients } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+import { finalRequestsOf, judgeFinalSlo, type FinalSlo } from "./final-slo.ts";
 import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
 import { findSymptoms, type Symptom } from "./symptoms.ts";
 
@@ -66,11 +65,8 @@ export interface FailureStudy extends IsolatedFailure {
   readonly normalHarms: readonly Harm[];
   readonly symptoms: readonly Symptom[];
   readonly recovery: Recovery | undefined;
-  /**
-   * Set if a fault persists, and the recovery verdict would overlook its effect on an SLO. With `suspect`, too many
-   * requests are bad, but so few that it can be chance. With `untested`, the requests are too few to show the SLO.
-   */
-  readonly lastingSlo: "missed" | "suspect" | "untested" | undefined;
+  /** Set if a fault persists, and the recovery verdict would overlook its effect on an SLO. */
+  readonly lastingSlo: Exclude<FinalSlo, "normal"> | undefined;
   /** The time at which the system is back to normal, if it recovers. */
   readonly recoveredUs: number | undefined;
   readonly diagnosis: Diagnosis | undefined;
@@ -250,7 +246,7 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     .sort((a, b) => a.atUs - b.atUs);
   const isKeepingUp = recovery?.kind === "recovered" && recovery.hasLastingFault === true;
   const isOpen = recovery?.kind === "inconclusive" && disturbances.some(({ isLasting }) => isLasting);
-  const lastingSlo = isKeepingUp || isOpen ? judgeFinalSlo(run, onsetUs ?? 0, isKeepingUp) : undefined;
+  const lastingSlo = isKeepingUp || isOpen ? lastingSloOf(run, onsetUs ?? 0, isKeepingUp) : undefined;
   return ok({
     ...failure,
     lastingSlo,
@@ -272,29 +268,20 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
   });
 }
 
-/** Fewer bad requests can be due to chance. */
-const MIN_BAD = 5;
 /** A recovery verdict notices a larger fraction of bad requests. */
 const MAX_OVERLOOKED = 0.1;
 
-/**
- * Judges the SLOs in the last quarter of the time after an onset. One is missed if it has too many bad requests, and over
- * twice the fraction that it had before. One that the scenario states is untested if the requests are too few to show it.
- */
-function judgeFinalSlo({ cluster }: Run, onsetUs: number, isKeepingUp: boolean): FailureStudy["lastingSlo"] {
+/** Returns the worst verdict of any SLO in the last quarter of the time after an onset, relative to the time before it. */
+function lastingSloOf({ cluster }: Run, onsetUs: number, isKeepingUp: boolean): FailureStudy["lastingSlo"] {
   const { untilUs } = cluster.spec;
-  const verdicts = measureSlos(cluster, [onsetUs, (onsetUs + 3 * untilUs) / 4, untilUs]).map(
-    ({ target, isConfigured, completed: [onset, late, end] }) => {
-      const bad = end!.bad - late!.bad;
-      const total = bad + end!.good - late!.good;
-      const usual = onset!.bad / Math.max(1, onset!.bad + onset!.good);
-      if (!isKeepingUp && bad > MAX_OVERLOOKED * total) return undefined;
-      if (bad > Math.max(1 - target, 2 * usual) * total) return bad >= MIN_BAD ? "missed" : "suspect";
-      return isKeepingUp && isConfigured && total > 0 && total < minSampleSize(target, CONFIDENCE)
-        ? "untested"
-        : undefined;
-    },
-  );
+  const verdicts = measureSlos(cluster, [onsetUs, (onsetUs + 3 * untilUs) / 4, untilUs]).map((slo) => {
+    const final = finalRequestsOf([slo]);
+    const total = final.good + final.bad;
+    if (!isKeepingUp && final.bad > MAX_OVERLOOKED * total) return undefined;
+    const verdict = judgeFinalSlo(final, slo.target, slo.completed[0]);
+    // Only an SLO that the scenario states must be shown to hold.
+    return verdict !== "untested" || (isKeepingUp && slo.isConfigured && total > 0) ? verdict : undefined;
+  });
   return (["missed", "suspect", "untested"] as const).find((verdict) => verdicts.includes(verdict));
 }
 

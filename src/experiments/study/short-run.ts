@@ -25,6 +25,7 @@ import {
   type Run,
   type Scenario,
 } from "../../scenario/index.ts";
+import { finalRequestsOf, judgeFinalSlo } from "../operations/final-slo.ts";
 import { findHeavyTail } from "../steady-state/stationarity.ts";
 
 const MIN_LOST_ENTRIES = 10;
@@ -138,11 +139,8 @@ export function describeIdleFaults({ document }: Scenario): string | undefined {
 /** Describes why more of the error budget can be used after the end of a run, if it can. */
 export function whyShortForBudget(scenario: Scenario, { cluster }: Run): string | undefined {
   const { untilUs } = scenario;
-  const isBurning = measureSlos(cluster, [0.9 * untilUs, untilUs]).some(
-    ({ target, undecided, completed: [before, end] }) => {
-      const bad = end!.bad - before!.bad + undecided;
-      return bad > (1 - target) * (bad + end!.good - before!.good);
-    },
+  const isBurning = measureSlos(cluster, [0.9 * untilUs, untilUs]).some((slo) =>
+    ["missed", "suspect"].includes(judgeFinalSlo(finalRequestsOf([slo]), slo.target)),
   );
   return (
     describeUnfinishedFault(scenario, "total") ??

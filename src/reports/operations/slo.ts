@@ -14,6 +14,9 @@ import {
   clampInterval,
   CONFIDENCE,
   createTally,
+  finalRequestsOf,
+  judgeFinalSlo,
+  lateOf,
   LONG_RUN_FACTOR,
   proportionInterval,
   sampleMean,
@@ -55,6 +58,8 @@ interface LongRuns {
 
 const SEEDS = 10;
 const MAX_GROUPS = 10;
+/** The end of a run is its last twentieth, which has this many steps of `SloRun.timesUs`. */
+const FINAL_STEPS = 5;
 /** The random failures of a system that all runs together must have, to represent a month. */
 const MIN_FAILURES = 10;
 
@@ -88,7 +93,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
   // A long run of a collapsed system is slow, and adds nothing if every group already shows the collapse.
   const mayEnd =
     runs.some(({ hasRecovered, inconclusive }) => hasRecovered || inconclusive !== undefined) ||
-    runs[0]!.groups.some((one) => !finalBadFraction([one])?.value && one.undecided + lateOf(one) === 0);
+    runs[0]!.groups.some((one) => finalRequestsOf([one], FINAL_STEPS).bad === 0);
   const [longNormal, incident] = await runAll(
     host,
     sloJobs(source),
@@ -235,11 +240,13 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
   return Array.from(byName(runs), ([name, own]): Group => {
     const controls = usual.get(name) ?? [];
     // A recovery verdict does not cover the SLO's latency threshold, or a group that the fault has spared.
-    const allowed = hasRecovered ? 1 - own[0]!.target : 0;
-    // Steady errors make the last requests of any run bad by chance, so the intervals must then be apart.
-    const isStillBad = controls.some(({ bad }) => bad > 0)
-      ? (finalBadFraction(own)?.low ?? 0) > Math.max(allowed, finalBadFraction(controls)?.high ?? 0)
-      : (finalBadFraction(own)?.value ?? 0) > allowed;
+    const final = judgeFinalSlo(
+      finalRequestsOf(own, FINAL_STEPS),
+      hasRecovered ? own[0]!.target : 1,
+      finalRequestsOf(controls, FINAL_STEPS),
+    );
+    // Steady errors make the last requests of any run bad by chance, so the excess must then be significant.
+    const isStillBad = final === "missed" || (final === "suspect" && controls.every(({ bad }) => bad === 0));
     // They also make most recoveries inconclusive, so that verdict then counts only if the incident has not yet shown.
     const [bad, usualBad] = [own, controls].map((some) => sum(some.map((one) => one.bad))) as [
       number,
@@ -317,21 +324,6 @@ function compareLater(
   return { isMet, change: differs ? change : undefined, harm };
 }
 
-/** Returns the fraction of bad requests in the last twentieth of some runs, or undefined if none completes there. */
-function finalBadFraction(runs: readonly GroupSlo[]): ReturnType<typeof proportionInterval> {
-  const [good, bad] = (["good", "bad"] as const).map((key) =>
-    sum(
-      runs.map(
-        ({ completed }) =>
-          completed.at(-1)![key] - completed.at(-1 - Math.floor(completed.length / 20))![key],
-      ),
-    ),
-  );
-  return proportionInterval(bad!, good! + bad!, CONFIDENCE);
-}
-
-/** Returns the requests that are still in flight, but already bad because they exceed the latency threshold. */
-const lateOf = ({ bad, completed }: GroupSlo): number => Math.max(0, bad - completed.at(-1)!.bad);
 const badFractionOf = ({ good, bad }: Pick<GroupSlo, "good" | "bad">): number =>
   bad === 0 ? 0 : bad / (good + bad);
 const burnRateOf = (slo: GroupSlo): number => badFractionOf(slo) / (1 - slo.target);
