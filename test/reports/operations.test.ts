@@ -321,6 +321,18 @@ run: { until: ${until} }`;
     expect(Number(incidents!.replace(",", "")) / ((1.5 * 86_400) / 114)).toBeCloseTo(1, 1);
   });
 
+  it("says which alerts also fire without the faults", async () => {
+    const yaml = outage("150s", "130s")
+      .replace("serviceTime: 1ms", "serviceTime: 1ms, errorRate: 1%")
+      .replace("errorRate: 0%", "errorRate: 1%")
+      .replace("clients: { ", "clients: { ops: { calls: api, rate: 10/s, policy: { timeout: 1s } }, ");
+    const text = await textOf("slo", yaml);
+    // Normal operation has a burn rate of 1% / 0.1% = 10, which is between the thresholds 6 and 14.4.
+    expect(text).toMatch(/\| 1h \| .* \| Not expected to fire \| .* after the fault \|/);
+    expect(text).toMatch(/\| 6h \| .* \| Fires continuously \|/);
+    expect(text.match(/In a total outage, at/g)).toHaveLength(1);
+  });
+
   it("reports a lower bound if the run ends during the outage, and does not confirm an SLO from few requests", async () => {
     const text = await textOf("slo", outage("20s", "19s, disabled: true"));
     expect(text).toMatch(/uses at least 0\.38\d% of its monthly error budget/);

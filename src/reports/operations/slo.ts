@@ -198,7 +198,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       ? ["An incident uses the budget that its faults add to that of the same run without them."]
       : []),
     "## Burn-rate alerts",
-    ...alertTable(doc, runs, groups, run),
+    ...alertTable(doc, runs, normal, all, run),
     ...list(
       [
         "An alert fires when both windows reach its burn rate, for any client group. Before the run, all requests are assumed to have been good.",
@@ -471,18 +471,29 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}${stalled === undefined ? "" : ` The incident can be worse: ${stalled}.`}`;
 }
 
-/** Returns whether some runs spend the error budget significantly faster than a burn rate. */
-function isBurning(runs: readonly GroupSlo[], burnRate: number): boolean {
-  return runs.length > 0 && (meanOf(runs.map(burnRateOf)).low ?? mean(runs.map(burnRateOf))) > burnRate;
+/** Says whether an alert fires without the faults. Its windows are longer than a run, so the burn rate also counts. */
+function describeNormalAlert(normal: readonly SloRun[], groups: readonly Group[], at: number): string {
+  const { burnRate } = BURN_ALERTS[at]!;
+  const rates = groups
+    .filter((group) => group.normal.length > 0)
+    .map((group) => ({ ...meanOf(group.normal.map(burnRateOf)), isSteady: group.tooShort === undefined }));
+  if (rates.some(({ low = 0, isSteady }) => isSteady && low > burnRate)) return "Fires continuously";
+  const fired = normal.filter(({ alerts }) => alerts[at]!.hasFired).length;
+  if (fired > 0) return `Fires in ${fired} of ${normal.length} runs`;
+  if (rates.some(({ high = 0 }) => high > burnRate)) return "May fire";
+  return rates.every(({ isSteady }) => isSteady) ? "Not expected to fire" : "Unknown";
 }
 
 function alertTable(
   doc: ReportDocument,
   runs: readonly SloRun[],
+  normal: readonly SloRun[],
   groups: readonly Group[],
   run: RunRef,
 ): string[] {
-  const targets = Array.from(Map.groupBy(groups, ({ slo }) => slo.target).keys()).sort((a, b) => b - a);
+  // A parsed 99.9% differs from the default target by a rounding error.
+  const rounded = groups.slice(0, MAX_GROUPS).map(({ slo }) => Number(slo.target.toPrecision(12)));
+  const targets = Array.from(new Set(rounded)).sort((a, b) => b - a);
   const rows = BURN_ALERTS.map(({ name, burnRate, longUs, shortUs }, at) => {
     const fired = runs.filter(({ alerts }) => alerts[at]!.hasFired);
     const delaysUs = fired.flatMap(({ alerts }) => alerts[at]!.delayUs ?? []);
@@ -490,14 +501,13 @@ function alertTable(
       delaysUs.length < fired.length
         ? "Fires, but not always because of a fault"
         : fired.length === 0
-          ? groups.some(({ normal }) => isBurning(normal, burnRate))
-            ? "Not within the run, but continuously in normal operation"
-            : "Does not fire within the run"
+          ? "Does not fire within the run"
           : `${formatEstimate(meanOf(delaysUs), formatTime)} after the fault`;
     const share = fired.length % runs.length === 0 ? "" : `, in ${fired.length} of ${runs.length} runs`;
     return [
       name,
       `${burnRate} over ${formatDays(longUs)} and ${formatDays(shortUs)}`,
+      doc.link(describeNormalAlert(normal, groups, at), { ...run, set: normal[0]!.set }),
       doc.link(time + share, { ...run, seed: (fired[0] ?? run).seed }),
       // The fraction of bad requests in the long window grows by 1 / longUs per microsecond.
       ...targets.map((target) =>
@@ -509,7 +519,7 @@ function alertTable(
     (target) =>
       `In a total outage, at ${formatObjective({ target, latencyUs: undefined, isConfigured: true })}`,
   );
-  return table(["Alert", "Burn rate", "In the simulation", ...outages], rows);
+  return table(["Alert", "Burn rate", "In normal operation", "In the simulation", ...outages], rows);
 }
 
 /** Such as "99% within 300 ms". */
