@@ -90,6 +90,7 @@ export {
   hasLoadEnded,
   largeBacklog,
   pendingReaction,
+  recoveryEvidence,
   runningCountdown,
   sampledSystems,
   spentReserve,
@@ -185,7 +186,7 @@ export {
 } from "./topology/cycles.ts";
 export { callsBetween } from "./topology/call-graph.ts";
 export { namesInUse, systemsInUse } from "./topology/reachability.ts";
-export { nodesIn } from "./metrics/recovery/outages.ts";
+export { findSubgraphs, nodesIn } from "./metrics/recovery/outages.ts";
 export { findUnbilledTraffic } from "./warnings/cost.ts";
 export { linksOf } from "./warnings/ineffective-settings.ts";
 export { describeLargeRun } from "./warnings/history-size.ts";

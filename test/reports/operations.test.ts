@@ -788,6 +788,25 @@ run: { until: 10s }`,
     expect(text).toMatch(/^\| users \| .* \| (at least )?0% \| [^|]* \|$/m);
   });
 
+  it.each([
+    "at: 8s, crash: other, for: 1800ms",
+    "at: 2s, crash: other, for: 1s, every: 3s",
+    "at: 2s, pause: ops, for: 1s",
+  ])("does not warn a group that is not connected to the fault { %s }", async (fault) => {
+    const text = await textOf(
+      "slo",
+      `services: { api: { serviceTime: 1ms }, other: { serviceTime: 1ms } }
+clients:
+  users: { calls: api, rate: 20/s, slo: 99%, policy: { timeout: 1s } }
+  ops: { calls: other, rate: 5/s, policy: { timeout: 1s } }
+faults: [{ ${fault} }]
+run: { until: 10s }`,
+    );
+    expect(text).toContain("The simulated incident uses 0% of its monthly error budget. ");
+    expect(text).toMatch(/^\| users \| .* \| 0% \| no limit found \|$/m);
+    expect(text).toMatch(/^\| ops \| .* \| unknown[^|]*\|$/m);
+  });
+
   it("does not confirm an SLO for closed-loop clients that wait half of the time", async () => {
     const yaml = small(
       "api: { serviceTime: 2ms, pauses: { interval: 200ms, duration: 100ms } }",

@@ -3,10 +3,12 @@ import { ok } from "../../base/index.ts";
 import {
   BURN_ALERTS,
   clientGroupsOf,
+  findSubgraphs,
   firstAlertUs,
   formatPath,
   measureSlos,
   planFailures,
+  recoveryEvidence,
   type GroupSlo,
   type Scenario,
 } from "../../scenario/index.ts";
@@ -36,6 +38,8 @@ export interface SloRun {
   readonly closedLoop: readonly string[];
   /** Describes a fault that keeps a client from sending. */
   readonly stalled: string | undefined;
+  /** The names of the client groups and systems that no chain of calls connects to a fault. */
+  readonly bystanders: readonly string[];
   /** The number of random failures of each system in which they continue throughout the run. */
   readonly failureCounts: readonly number[];
   /** The time from which all steady groups send. Without faults, attainment counts only what completes later. */
@@ -98,6 +102,9 @@ export function runSloJob(
       "thinkTime" in workload ? name : [],
     ),
     stalled: describeStalledClients(parsed.value),
+    bystanders: findSubgraphs(run.cluster.nodes).flatMap((names) =>
+      recoveryEvidence(run.cluster, names, undefined, untilUs)?.isBystander === true ? [...names] : [],
+    ),
     timesUs,
     failureCounts: failing.map((system) => planFailures([system], untilUs, seed).length),
     steadyFromUs,

@@ -37,6 +37,8 @@ interface Group {
   readonly runs: readonly GroupSlo[];
   /** The runs without faults. Empty if the group itself is a temporary change in traffic. */
   readonly normal: readonly GroupSlo[];
+  /** False if no chain of calls connects the group to a fault. */
+  readonly isExposed: boolean;
   /** The kind of clients that send fewer requests during the incident, if the group has such clients. */
   readonly blocked: "closed-loop" | "stalled" | undefined;
   /** Whether some run ends while the incident still spends budget. */
@@ -159,7 +161,9 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
         escape(group.slo.name),
         formatObjective(group.slo),
         doc.link(formatAttainment(group.normal, group), normalRun),
-        ...(hasFaults ? [doc.link(formatAttainment(group.runs, { tooShort: stalled }), run)] : []),
+        ...(hasFaults
+          ? [doc.link(formatAttainment(group.runs, { tooShort: group.isExposed ? stalled : undefined }), run)]
+          : []),
       ]),
     ),
     `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in brackets. One seed was checked for ${LONG_RUN_FACTOR} times as long; slower effects can go unnoticed.` +
@@ -254,22 +258,28 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
     ];
     const hasShown = usualBad > 0 && bad - usualBad > 4 * Math.sqrt(usualBad);
     const later = compareLater(own[0]!, controls, long, runs[0]!.timesUs.at(-1)!);
+    // Recovery verdicts and faults describe the whole scenario, so they say nothing about a group that no fault reaches.
+    const isExposed = runs.some(({ bystanders }) => !bystanders.includes(name));
     return {
       slo: own[0]!,
       runs: own,
       normal: controls,
-      blocked: runs[0]!.closedLoop.includes(name)
-        ? "closed-loop"
-        : runs[0]!.stalled === undefined
-          ? undefined
-          : "stalled",
+      isExposed,
+      blocked: !isExposed
+        ? undefined
+        : runs[0]!.closedLoop.includes(name)
+          ? "closed-loop"
+          : runs[0]!.stalled === undefined
+            ? undefined
+            : "stalled",
       tooShort: later.change ?? tooShort,
       isMetLater: later.isMet,
-      inconclusive: later.harm ?? (hasShown ? undefined : inconclusive),
+      inconclusive: later.harm ?? (hasShown || !isExposed ? undefined : inconclusive),
       isOngoing:
-        runs[0]!.isRepeating ||
-        isStillBad ||
-        own.some((one) => one.undecided > 0 || (!hasRecovered && lateOf(one) > 0)),
+        isExposed &&
+        (runs[0]!.isRepeating ||
+          isStillBad ||
+          own.some((one) => one.undecided > 0 || (!hasRecovered && lateOf(one) > 0))),
     };
   }).sort(
     (a, b) =>
@@ -468,7 +478,7 @@ function headline(group: Group, runs: readonly SloRun[]): string {
   );
   const alerts =
     fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
-  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}${stalled === undefined ? "" : ` The incident can be worse: ${stalled}.`}`;
+  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}${stalled === undefined || !group.isExposed ? "" : ` The incident can be worse: ${stalled}.`}`;
 }
 
 /** Says whether an alert fires without the faults. Its windows are longer than a run, so the burn rate also counts. */
