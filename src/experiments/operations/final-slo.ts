@@ -23,7 +23,7 @@ export function judgeFinalSlo({ good, bad }: Requests, target: number, usual?: R
   const steady = usual?.bad ? proportionInterval(usual.bad, usual.good + usual.bad, CONFIDENCE) : undefined;
   if (
     bad >= MIN_BAD &&
-    proportionInterval(bad, total, CONFIDENCE)!.low! > Math.max(1 - target, steady?.high ?? 0)
+    proportionInterval(bad, total, CONFIDENCE)!.low > Math.max(1 - target, steady?.high ?? 0)
   )
     return "missed";
   if (bad > Math.max(1 - target, 2 * (steady?.value ?? 0)) * total) return "suspect";
