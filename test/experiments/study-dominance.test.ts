@@ -176,7 +176,7 @@ study: { seeds: 1, minimize: traffic-cost }
   expect(candidates[0]!.scenarios[0]!.criteria[0]!.estimate!.value / expected).toBeCloseTo(1, 1);
 });
 
-// Each round of gossip sends the whole state, which grows with the number of keys that have been written.
+// Anti-entropy sends all keys of each range that differs, so its traffic grows with the number of written keys.
 it.each([
   [100_000, "unknown"],
   [2, "valid"],
@@ -184,10 +184,10 @@ it.each([
   const { candidates } = await study(`lightcone: 2
 title: Test
 prices: { crossRegionGB: 1 }
-services: { db: { program: quorum, nodes: 3, options: { antiEntropyInterval: 500ms } } }
-network: { regions: { a: [db1], b: [db2], c: [db3] } }
-clients: { users: { calls: db, rate: 20/s, arrivals: constant, keys: ${keys}, mix: { write: 1 } } }
-run: { until: 5s }
+services: { db: { program: quorum, nodes: 3, valueSize: 10kB, options: { antiEntropyInterval: 100ms } } }
+network: { latency: "uniform(1ms, 100ms)", regions: { a: [db1], b: [db2], c: [db3] } }
+clients: { users: { calls: db, rate: 50/s, arrivals: constant, keys: ${keys}, mix: { write: 1 } } }
+run: { until: 8s }
 study: { seeds: 3, require: "metric(traffic-cost) < 100000" }
 `);
   expect(candidates[0]!.verdict).toBe(verdict);

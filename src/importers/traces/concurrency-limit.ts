@@ -450,8 +450,7 @@ export function hasLock(replicas: readonly Visits[], toleranceUs: number): boole
 }
 
 /** The number of periods in which a limit is tested separately. */
-const PERIODS = 4;
-const SHORT_PERIODS = [8, 24];
+const [PERIODS, SHORT_PERIODS] = [4, 8];
 
 /**
  * Returns the limit of a FIFO queue, unless a period contradicts it. A pause makes too low a limit fit best, because
@@ -466,28 +465,54 @@ function fitSteadyLimit(replicas: readonly Visits[], peak: number, toleranceUs: 
   });
   const least = Math.max(0, ...periods.map(({ atLeast, isExact }) => (isExact ? atLeast : 0)));
   const isLowered = periods.at(-1)!.isExact && periods.at(-1)!.atLeast < whole.atLeast;
-  // A limit that was raised for a short time has too few waits to be fitted. But visits end before their predicted start,
-  // or are no slower for their predicted wait.
-  const isExceeded = SHORT_PERIODS.some((length) =>
-    Array.from({ length }).some((_, period) => {
-      const parts = replicas.map((visits) => partOf(visits, period / length, (period + 1) / length));
-      const { violations, waited, slope, slopeError } = fitOf(
-        parts,
-        (visits) => fifoWaitsOf(whole.atLeast, visits),
-        toleranceUs,
-      );
-      return (
-        (violations >= MIN_WAITED / 2 && violations > 2 * MAX_VIOLATIONS * waited) ||
-        (waited >= MIN_WAITED && slope < 1 - Math.max(MAX_SLOPE_DEVIATION, Z * slopeError))
-      );
-    }),
-  );
+  // A limit that was raised for a short time has too few waits to be fitted, but visits end before their predicted start.
+  const isExceeded = Array.from({ length: SHORT_PERIODS }).some((_, period) => {
+    const parts = replicas.map((visits) =>
+      partOf(visits, period / SHORT_PERIODS, (period + 1) / SHORT_PERIODS),
+    );
+    const { violations, waited } = fitOf(parts, (visits) => fifoWaitsOf(whole.atLeast, visits), toleranceUs);
+    return violations >= MIN_WAITED / 2 && violations > 2 * MAX_VIOLATIONS * waited;
+  });
   if (least <= whole.atLeast)
-    return isLowered || (isExceeded && whole.isExact)
+    return isLowered || (whole.isExact && (isExceeded || hasUndelayedPeriod(replicas, whole.waitsUs!)))
       ? { ...whole, isExact: false, hasContention: true }
       : whole;
   const raised = fitLimit(replicas, peak, false, toleranceUs, least);
   return { ...raised, isExact: false, hasContention: true };
+}
+
+/** The number of parts of a recording. A period without delays can consist of any consecutive ones. */
+const PARTS = 32;
+
+/**
+ * Returns whether the visits of some period are not delayed by the waits that a limit predicts, as if it was raised.
+ * A visit's work is independent of its wait, so their regression has a slope of 0 if the waits are real, and -1 if not.
+ */
+function hasUndelayedPeriod(replicas: readonly Visits[], waitsUs: readonly Float64Array[]): boolean {
+  const visits = replicas.flatMap(({ elapsedUs, classes }, replica) =>
+    classes.flatMap((key, at) => {
+      const waitUs = waitsUs[replica]![at]!;
+      const part = Math.floor((PARTS * at) / classes.length);
+      return Number.isNaN(elapsedUs[at]) ? [] : { key, part, waitUs, workUs: elapsedUs[at]! - waitUs };
+    }),
+  );
+  const parts = Array.from({ length: PARTS }, () => ({ products: 0, squares: 0 }));
+  for (const own of Map.groupBy(visits, ({ key }) => key).values()) {
+    const { mean, squares, count } = createMoments(own.map(({ workUs }) => workUs));
+    const variance = squares / count + 1;
+    for (const { part, waitUs, workUs } of own) {
+      parts[part]!.products += (waitUs * (workUs - mean)) / variance;
+      parts[part]!.squares += (waitUs * waitUs) / variance;
+    }
+  }
+  return parts.some((_, from) => {
+    let [products, squares] = [0, 0];
+    return parts.slice(from).some((part) => {
+      products += part.products;
+      squares += part.squares;
+      return products < -Math.max((1 - MAX_SLOPE_DEVIATION) * squares, Z * Math.sqrt(squares));
+    });
+  });
 }
 
 function fitLimit(

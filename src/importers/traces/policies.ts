@@ -224,7 +224,7 @@ export function unknownPolicyOf(slowestUs: number, isTraced = true): Finding {
     basis: "assumed",
     detail: isTraced
       ? `lower bounds are a timeout of ${formatMeasured(slowestUs)} and 1 attempt`
-      : `${detail}; the slowest request outside outages took ${formatMeasured(slowestUs)}`,
+      : `${detail}; the slowest request in normal operation took ${formatMeasured(slowestUs)}`,
     alternative: { timeout: timeout.alternative, retry: { maxAttempts: maxAttempts.alternative } },
     parts: new Map<string, Finding | Findings>([
       ["timeout", timeout],

@@ -204,7 +204,7 @@ it("does not measure a limit that is raised late in the recording", async () => 
 });
 
 it.each([
-  [96_000, "assumed"],
+  [106_000, "assumed"],
   [Infinity, "measured"],
 ])("a limit with short waits that is raised at %d ms is %s", async (raisedMs, basis) => {
   const limited = slots(4);
