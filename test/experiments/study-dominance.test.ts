@@ -192,3 +192,37 @@ study: { seeds: 3, require: "metric(traffic-cost) < 100000" }
 `);
   expect(candidates[0]!.verdict).toBe(verdict);
 });
+
+// 100 requests per second cost 262.8 per month.
+it.each([
+  ["cost", "unknown"],
+  ["cost to 5s", "invalid"],
+])("does not let an idle end of the run lower %s below a limit", async (metric, verdict) => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+prices: { millionRequests: 1 }
+services: { api: { serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 100/s, arrivals: constant, until: 5s } }
+run: { until: 10s }
+study: { seeds: 3, require: "metric(${metric}) < 200" }
+`);
+  expect(candidates[0]!.verdict).toBe(verdict);
+});
+
+it("compares the cost in the first quality scenario without faults", async () => {
+  const { candidates } = await study(`lightcone: 2
+title: Test
+prices: { replicaHour: 1 }
+services: { api: { serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 20/s, policy: { timeout: 1s } } }
+run: { until: 2s }
+study:
+  seeds: 1
+  scenarios: { outage: { faults: [{ at: 1s, crash: api }] }, normal: {} }
+  maximize: availability
+`);
+  expect(candidates[0]!.scenarios.map(({ criteria }) => criteria.map(({ metric }) => metric))).toEqual([
+    ["availability"],
+    ["availability", "cost"],
+  ]);
+});

@@ -35,6 +35,7 @@ import {
 import { criteriaOf, isAverage, type ParsedCriterion } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
 import {
+  describeIdleEnd,
   describeIdleFaults,
   describeRareDelay,
   describeRareFailures,
@@ -108,6 +109,7 @@ type Report = ReturnType<typeof evaluateRun>;
 
 /** The metrics that are only lower bounds if some traffic is not billed. */
 const TRAFFIC_COSTS = ["cost", "traffic-cost", "cost-per-million-requests"];
+const MONTHLY_USAGE_COSTS = ["cost", "request-cost", "traffic-cost"];
 /** The metrics that look better if clients send nothing during an outage. */
 const CLIENT_OUTCOME = /^(availability|(call-)?error-|(\w+-)?latency )/;
 /** The metrics that do not depend on the requests. */
@@ -217,6 +219,9 @@ function measure(
       : { ...measured, bounds: [bounds?.[0] ?? value, Infinity], note };
   };
   const unbilled = scenario.document.prices && findUnbilledTraffic(new Topology(scenario));
+  const whyUnderstated = ({ name, toUs }: Objective["request"]): string | undefined =>
+    (TRAFFIC_COSTS.includes(name) ? unbilled?.slice(0, -1) : undefined) ??
+    (MONTHLY_USAGE_COSTS.includes(name) && toUs === undefined ? describeIdleEnd(scenario) : undefined);
   const cycle = isLong ? describeShortRun(scenario, untilUs) : undefined;
   const ofRequests = isLong
     ? (cycle ?? whyShortForRequests(scenario, run) ?? describeRareFailures(scenario, seed))
@@ -257,16 +262,14 @@ function measure(
         ...measured,
         ...(result && { verdict: "unknown", evidence: short, isUnconfirmed: true }),
       };
-    if (
-      unbilled !== undefined &&
-      typeof measured?.value === "number" &&
-      TRAFFIC_COSTS.includes(objective!.request.name)
-    ) {
+    const understated = objective && whyUnderstated(objective.request);
+    if (understated !== undefined && typeof measured?.value === "number") {
       const verdict = result?.verdict === "invalid" ? "invalid" : "unknown";
       return {
         ...measured,
         bounds: [measured.value, Infinity],
-        ...(result && { verdict, evidence: unbilled.slice(0, -1) }),
+        note: understated,
+        ...(result && { verdict, evidence: understated }),
       };
     }
     if (claim === undefined || result === undefined) return measured!;

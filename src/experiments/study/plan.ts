@@ -376,6 +376,12 @@ class Planner {
     }
     if (isBilledByUse(scenario) && hasClosedLoop(scenario))
       this.#warnings.push({ text: CLOSED_LOOP_COST_WARNING, cell: where });
+    if (
+      isBilledByUse(scenario) &&
+      describeFaults(scenario).length > 0 &&
+      criteria.some(({ metric = "" }) => /^(?:request-|traffic-)?cost\b(?!.* (?:from|to) )/.test(metric))
+    )
+      this.#warnings.push({ text: FAULT_COST_WARNING, cell: where });
     if (hidesOutages(scenario)) this.#warnings.push({ text: CLOSED_LOOP_WARNING, cell: where });
     const metrics = Array.from(new Set(criteria.flatMap(({ metric }) => metric ?? [])));
     const set: SweepSet = [...settings.map(({ setting }) => setting), ...evaluationOf([], metrics)];
@@ -465,14 +471,16 @@ class Planner {
     return undefined;
   }
 
-  /** A study with prices compares the cost in its first scenario, unless it says where to measure it. */
+  /** A study with prices compares the cost in its first scenario without faults, unless it says where to measure it. */
   #defaultCost(name: string): { text: string; at: Path }[] {
     const { scenarios } = this.#study;
     const isStated = [this.#study, ...Object.values(scenarios)].some(({ require, minimize }) =>
       [...require, ...minimize].some((text) => /(^|metric\()\s*[a-z-]*\bcost\b/.test(text)),
     );
     const hasPrices = this.#base.document.prices !== undefined;
-    return hasPrices && !isStated && name === Object.keys(scenarios)[0] ? [{ text: "cost", at: [] }] : [];
+    const names = Object.keys(scenarios);
+    const typical = names.find((one) => (scenarios[one]!.faults ?? []).length === 0) ?? names[0];
+    return hasPrices && !isStated && name === typical ? [{ text: "cost", at: [] }] : [];
   }
 
   /**
@@ -571,6 +579,9 @@ const REMOVAL_ADVICE = "To remove a system from a candidate, set all of `service
 
 const CLOSED_LOOP_WARNING =
   "Closed-loop clients send nothing while they wait, so an outage barely affects availability or latency percentiles. Give them a `rate`, or compare `goodput`.";
+
+const FAULT_COST_WARNING =
+  "The cost is that of a month in which the faults repeat with the run. Compare it in a quality scenario without faults, or give it a `from` and a `to`.";
 
 const CLOSED_LOOP_COST_WARNING =
   "Closed-loop clients send fewer requests to a slower design, which makes it look cheaper. Give them a `rate`, or compare `cost-per-million-requests`.";

@@ -136,6 +136,17 @@ export function describeIdleFaults({ document }: Scenario): string | undefined {
     : undefined;
 }
 
+/** Describes the time after all clients have stopped, if it lowers the monthly cost of requests and traffic. */
+export function describeIdleEnd(scenario: Scenario): string | undefined {
+  const endUs = clientGroupsOf(scenario.document).reduce(
+    (us, { workload }) => Math.max(us, (workload as { until?: number }).until ?? Infinity),
+    0,
+  );
+  return isBilledByUse(scenario) && endUs > 0 && endUs < (1 - MAX_DEFERRED) * scenario.untilUs
+    ? `all clients stop at ${formatDuration(endUs)}, so the rest of the run lowers the monthly cost. Give the metric a \`to\``
+    : undefined;
+}
+
 /** Describes why more of the error budget can be used after the end of a run, if it can. */
 export function whyShortForBudget(scenario: Scenario, { cluster }: Run): string | undefined {
   const { untilUs } = scenario;
