@@ -361,6 +361,23 @@ describe("normal operation in an SLO report", () => {
   const group = (name: string, settings: string): string =>
     `${name}: { calls: api, policy: { timeout: 1s }, ${settings} }`;
 
+  it.each(["from: 0s, until: 3s", "from: 10s, until: 13s"])(
+    "omits a burst (%s), also in the long run",
+    async (times) => {
+      const text = await textOf(
+        "slo",
+        scenario(
+          "concurrency: 1, serviceTime: 100ms",
+          `${group("users", "rate: 3/s, slo: { target: 95%, latency: 1s }")}, ${group("batch", `rate: 20/s, ${times}`)}`,
+          "run: { until: 40s }",
+        ),
+      );
+      // Without the burst, the server is at 30% utilization.
+      expect(text).toMatch(/Without faults, users .* meets its objective\. The simulated incident uses/);
+      expect(text).not.toContain("Fires continuously");
+    },
+  );
+
   it("includes a steady group that starts late, but not a burst", async () => {
     const late = (times: string): Promise<string> =>
       textOf(

@@ -166,6 +166,12 @@ export function alsoWithout(candidate: Candidate, others: readonly Candidate[]):
   return { ...candidate, instead: `a run that also lacks ${formatList(names, "; ")}` };
 }
 
+/** Returns the override that keeps a client group from sending. The group stays, because faults and metrics can name it. */
+export function withoutGroup({ written, untilUs }: Scenario, path: Path): SweepSet[number] {
+  const keys = asRecord(valueAtPath(written, path));
+  return setting(path, { ...withoutKeys(keys, ["until"]), from: neverIn(untilUs) });
+}
+
 function setting(path: Path, value: unknown): SweepSet[number] {
   return [formatPath(path), typeof value === "string" ? value : formatFlowYaml(value)];
 }
@@ -296,7 +302,7 @@ function fixedTargets(scenario: Scenario): Candidate[] {
 
 /** Covers the triggers that are part of a workload: a changing rate, a group that joins later, and scripted requests. */
 function trafficEvents(scenario: Scenario): Candidate[] {
-  const { document, written, untilUs } = scenario;
+  const { document, written } = scenario;
   const groups = clientGroupsOf(document).map(({ path, workload }) => ({
     path,
     keys: asRecord(valueAtPath(written, path)),
@@ -325,7 +331,7 @@ function trafficEvents(scenario: Scenario): Candidate[] {
         kind: "fault",
         name: `the load of ${owner} from ${formatInstant(fromUs)}`,
         atUs: fromUs,
-        set: [setting(path, { ...withoutKeys(keys, ["until"]), from: formatDuration(untilUs) })],
+        set: [withoutGroup(scenario, path)],
       });
     if (loaded.length > 0 && "script" in keys)
       found.push({

@@ -12,7 +12,7 @@ import {
   type GroupSlo,
   type Scenario,
 } from "../../scenario/index.ts";
-import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
+import { removalOf, triggersOf, withoutGroup } from "../counterfactuals/candidates.ts";
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { describeRamp, describeStalledClients, failingSystemsOf } from "../study/short-run.ts";
@@ -82,7 +82,8 @@ export function runSloJob(
   const incidents = triggersOf(original.value, seed).filter(
     (one) => !one.set.some(([path]) => kept.has(path)),
   );
-  const removal = [...removalOf(incidents), ...withoutTimedRules(original.value)];
+  const bursts = burstsOf(original.value).map((path) => withoutGroup(original.value, path));
+  const removal = [...new Map([...removalOf(incidents), ...bursts]), ...withoutTimedRules(original.value)];
   const set = isNormal ? withNormalRates(original.value, removal, new Map(rates)) : [];
   const metrics = BURN_ALERTS.map(({ name }) => `time-to-detect ${name}`);
   const longer = isLong ? longRunSettings(original.value) : [];
@@ -148,6 +149,17 @@ function withNormalRates(
     },
   );
   return [...removal.filter(([key]) => settings.every(([other]) => other !== key)), ...settings];
+}
+
+/** Returns the paths of the client groups that stop while another group goes on. */
+function burstsOf({ document, untilUs }: Scenario) {
+  const groups = clientGroupsOf(document).flatMap(({ path, workload }) => {
+    const { rate, thinkTime, from = 0, until = untilUs, maxOperations } = workload as Load;
+    const endUs = maxOperations === undefined ? Math.min(until, untilUs) : 0;
+    return (rate ?? thinkTime) === undefined || from >= untilUs ? [] : { path, endUs };
+  });
+  const lastUs = groups.reduce((us, { endUs }) => Math.max(us, endUs), 0);
+  return groups.flatMap(({ path, endUs }) => (endUs < lastUs ? [path] : []));
 }
 
 /** Returns the client groups that, once they have started, send until the end of the run. */

@@ -164,7 +164,7 @@ function failuresSection(
     faults.length === 0
       ? studied.length > 0
         ? `The runs below do not use those quality scenarios. The run with seed ${escape(seed)} has no faults.`
-        : `No fault is injected in the run with seed ${escape(seed)}. To test a failure, add it to \`faults\`.`
+        : `No fault is injected in the run with seed ${escape(seed)}. The results include any changes in its traffic. To test a failure, add it to \`faults\`.`
       : `These faults start or end in the run with seed ${escape(seed)}. The results below reflect all of them together.`,
     ...table(
       ["Time", "Event"],
