@@ -152,7 +152,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       this.#plan.stalled === undefined
         ? "The recovery threshold was not searched, because the runs would take too long."
         : knowsRecovery
-          ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of ${this.#plan.stalled}.`
+          ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of ${this.#plan.stalled}. This quick search can be off by 10 to 20%.`
           : `The recovery threshold is unknown: no load gave a healthy run after a stall of ${this.#plan.stalled}.`;
     const rangeOf = (noun: string, key: keyof Prediction, format: (one: Prediction) => string): string[] => {
       const sorted = variants.toSorted((a, b) => (a[key] ?? 0) - (b[key] ?? 0)).map(format);
@@ -169,7 +169,9 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
         : [
             knowsRecovery && loadFactorOf(assumed.step! + MIN_STEPS) <= 1
               ? `The scenario's load of ${this.#formatLoad(1)} is above that threshold, so a short stall can cause a lasting outage.`
-              : `The scenario's load is ${this.#formatLoad(1)}.`,
+              : knowsRecovery && loadFactorOf(assumed.step! - MIN_STEPS) < 1 && assumed.step !== MAX_STEP
+                ? `The scenario's load of ${this.#formatLoad(1)} is too close to that threshold to tell whether it recovers.`
+                : `The scenario's load is ${this.#formatLoad(1)}.`,
           ]),
       ...(ranges.length === 0
         ? []

@@ -142,7 +142,7 @@ export function inferLoad(
   const users = isEvenlySpaced ? undefined : closedLoopUsersOf(inFlight, recording, toleranceUs);
   if (users !== undefined)
     notes.push(
-      `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals, which do not slow down with the system, so its latency can be much higher.`,
+      `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals, which do not slow down with the system, so its latency can be much higher. The cause can also be a limit of ${users} at the entry service, if its spans omit the wait for a slot.`,
     );
   const isChanging = hasRate && findRateRange(recording, fromUs, toUs) !== undefined;
   if ((isChanging || variation > BURSTY_VARIATION) && !isDamaged)

@@ -433,12 +433,36 @@ class ManifestMerger {
           : conflictOf(part, route, seen, bounds);
       if (conflict !== undefined)
         this.#ignore(`the traces show ${conflict} for calls from ${caller}`, manifest, `the ${part} setting`);
-      else if (seen?.basis !== "measured") policy.set(part, finding);
+      else if (seen?.basis !== "measured") policy.set(part, withOwnPolicy(part, finding, seen));
     }
     const [timeout, deadline] = [findingOf(policy, "timeout"), findingOf(policy, "deadline")];
     if (deadline !== undefined && timeout?.basis === "assumed" && bounds.maxTimeoutUs === Infinity)
-      policy.delete("timeout");
+      policy.set("timeout", withOwnPolicy("timeout", { ...timeout, value: deadline.value }, timeout));
   }
+}
+
+/**
+ * Returns a part of a route's policy with the alternative that the caller has a policy of its own too. Its timeout
+ * preempts a longer one, and its attempts multiply those of the route.
+ *
+ * @param seen - What the traces show about that part.
+ */
+function withOwnPolicy(
+  part: string,
+  stated: Finding | Findings,
+  seen: Finding | undefined,
+): Finding | Findings {
+  const { alternative } = seen ?? {};
+  if (alternative === undefined) return stated;
+  if (!(stated instanceof Map)) {
+    const isShorter = part === "timeout" && durationUsOf(alternative) < durationUsOf(stated.value);
+    return { ...stated, alternative: isShorter ? alternative : undefined };
+  }
+  // If the traces show retries, the route explains them.
+  if (seen!.value !== 1) return stated;
+  const attempts = findingOf(stated, "maxAttempts")!;
+  const product = (attempts.value as number) * (alternative as number);
+  return new Map([...stated, ["maxAttempts", { ...attempts, alternative: product }]]);
 }
 
 const attemptsOf = (policy: Findings): Finding | undefined =>

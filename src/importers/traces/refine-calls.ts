@@ -160,7 +160,12 @@ function markBackground(endpoint: Endpoint, toleranceUs: number): string[] {
       (call) => call.receivedUs - call.caller!.endUs > toleranceUs + callTimeOf(call) / 2,
     );
     if (2 * late.length <= judged.length) return [];
-    for (const call of own) call.topic = "";
+    for (const call of own) {
+      call.topic = "";
+      // The time until a call that starts after the response is not the caller's work.
+      const lateUs = Math.max(0, call.sentUs - call.caller!.endUs);
+      [call.sentUs, call.receivedUs] = [call.sentUs - lateUs, call.receivedUs - lateUs];
+    }
     return `${labelOf(endpoint.service)} → ${labelOf(target.service)}`;
   });
 }

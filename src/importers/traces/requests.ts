@@ -173,7 +173,7 @@ class GraphBuilder {
     const withPaths = services.filter(({ hasPaths }) => hasPaths).map(labelOf);
     const notes = [
       orphans > 0 &&
-        `The parents of ${pluralize(orphans, "request")} are not in the traces. If most requests of an endpoint have none, they count as load from outside.`,
+        `The traces lack the parent of ${pluralize(orphans, "request")}. If most requests of an endpoint have none, they count as load from outside.`,
       skewed > 0 &&
         `The clocks differ: ${pluralize(skewed, "request")} started before being sent. Constant offsets are corrected.`,
       batches > 0 &&

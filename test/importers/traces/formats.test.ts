@@ -230,7 +230,7 @@ describe("bad input", () => {
     expect(notes).toContain(
       "Dropped 3 spans with the ID of an earlier span, 2 spans whose parents form a cycle and 1 span whose parent is missing.",
     );
-    expect(notes).toContain("The parents of 1 request are not in the traces");
+    expect(notes).toContain("The traces lack the parent of 1 request");
     expect(Object.keys(at("clients") as object)).toEqual(["users"]);
   });
 

@@ -170,12 +170,16 @@ describe("a VirtualService", () => {
         retryOn: ["rejected", "timeout", "disconnected"],
       },
     });
-    expect(Object.keys(at("assumptions") as object).join()).not.toContain(POLICY);
+    // The application's own three attempts would multiply those of the mesh.
+    expect(at("assumptions")).toMatchObject({
+      [`${POLICY}.timeout`]: { value: "500ms" },
+      [`${POLICY}.retry.maxAttempts`]: { value: 3, alternative: 9 },
+    });
   });
 
   it("leaves the attempts unknown if it has only a timeout", async () => {
     const { at } = await imported([CALM, routes(`{ ${TO_REVIEWS}, timeout: 2s }`)]);
-    expect(at(POLICY)).toEqual({ deadline: "2s", retry: { maxAttempts: 1 } });
+    expect(at(POLICY)).toEqual({ timeout: "2s", deadline: "2s", retry: { maxAttempts: 1 } });
     expect(Object.keys(at("assumptions") as object)).toContain(`${POLICY}.retry.maxAttempts`);
   });
 

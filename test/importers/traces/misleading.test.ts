@@ -1091,3 +1091,16 @@ it("keeps routes apart that differ only in a late segment", async () => {
   );
   expect(Object.keys(at("services.db.endpoints") as object)).toEqual(["get-a-b-c-d-e-f", "get-a-b-c-d-e-g"]);
 });
+
+it("does not count the delay before a background call as the work of its request", async () => {
+  const { at } = await importedSpans(
+    traces(200, 10, (t) => ({
+      service: "web",
+      name: "home",
+      from: t,
+      to: t + 2,
+      children: [db(t + 7, t + 57)],
+    })),
+  );
+  expect(JSON.stringify(at("services.web.endpoints.home"))).toMatch(/"serviceTime":"2ms"/);
+});
