@@ -226,3 +226,25 @@ study:
     ["availability", "cost"],
   ]);
 });
+
+it("ignores a restated default, and compares a cost with a tied candidate that passes", async () => {
+  const { candidates, sensitivityPoints } = await study(`lightcone: 2
+title: Test
+prices: { replicaHour: 1 }
+services: { api: { concurrency: 8, serviceTime: 50ms } }
+clients: { users: { calls: api, rate: 20/s } }
+run: { until: 5s }
+study:
+  seeds: 3
+  candidates:
+    slow: { services.api.replicas: 1 }
+    fast: { services.api.serviceTime: 5ms }
+    double: { services.api.serviceTime: 5ms, services.api.replicas: 2 }
+  require: metric(latency p50) < 20ms
+`);
+  expect(sensitivityPoints[0]!.title).toBe('"fast" instead of "slow" (services.api.serviceTime)');
+  expect(candidates[2]!.scenarios[0]!.criteria[1]!.versusBest).toMatchObject({
+    name: "fast",
+    order: "worse",
+  });
+});

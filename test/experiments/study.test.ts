@@ -501,7 +501,7 @@ run: { until: 5s }`,
       minimize: latency mean to 10s`;
     const plan = planStudy({ file: "s.yaml", text: textOf(section), set: [] });
     expect(plan.ok && describeScenario(plan.value.scenarios[0]!)).toBe(
-      'For "a": pause s1 for 1 s. For "b", "c": pause s1 for 3 s. Each run lasts 10 s.',
+      'For "a": pause s1 for 1 s at 2 s. For "b", "c": pause s1 for 3 s at 2 s. Each run lasts 10 s.',
     );
     const { sensitivityPoints } = await run(section);
     expect(sensitivityPoints.map(({ effects }) => effects[0]!.text.includes("different conditions"))).toEqual(
@@ -719,7 +719,7 @@ it("describes a repeating fault once, with its interval", () => {
   scenarios: { x: { faults: [{ at: 1s, every: 2s, until: 8s, crash: s1, for: 1s }], maximize: availability } }`;
   const plan = planStudy({ file: "s.yaml", text: textOf(section), set: [] });
   expect(plan.ok && describeScenario(plan.value.scenarios[0]!)).toBe(
-    "crash s1 for 1 s, every 2 s until 8 s. Each run lasts 10 s.",
+    "crash s1 for 1 s at 1 s, every 2 s until 8 s. Each run lasts 10 s.",
   );
 });
 

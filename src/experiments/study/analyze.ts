@@ -118,10 +118,12 @@ export function analyzeStudy(
   );
   // A reader scans a row or a column of the matrix. One level for both keeps all statements about a difference consistent.
   const level = perComparison(confidence, Math.max(columns.length, matrix.length - 1));
+  const verdicts = matrix.map((row) => worstVerdict(row.map(({ status }) => VERDICTS[status ?? "met"])));
   const best = columns.map((column, at) =>
     bestOf(
       column,
       matrix.map((row) => row[at]!),
+      verdicts,
     ),
   );
   const checks = cells.map((row) => row.map(({ runs }) => checkVerdictsOf(runs)));
@@ -159,8 +161,8 @@ export function analyzeStudy(
     !isUnsettled[other]! &&
     // Nor is one that looks fast, cheap or consistent because it does less work.
     served[one]!.every((rate, scenario) => rate >= (1 - MIN_EFFECT) * served[other]![scenario]!) &&
-    checks[other]!.every((verdicts, scenario) =>
-      Array.from(verdicts).every(
+    checks[other]!.every((own, scenario) =>
+      Array.from(own).every(
         ([name, verdict]) =>
           verdict !== "valid" || (checks[one]![scenario]!.get(name) ?? verdict) === verdict,
       ),
@@ -169,7 +171,7 @@ export function analyzeStudy(
     columns.some((_, at) => effectOf(at, matrix[other]![at]!, matrix[one]![at]!)[0]?.isBetter === true);
   const candidates = plan.candidates.map((candidate, index): CandidateResult => ({
     ...candidate,
-    verdict: worstVerdict(matrix[index]!.map(({ status }) => VERDICTS[status ?? "met"])),
+    verdict: verdicts[index]!,
     runs: cells[index]!.map(({ runs }) => runs),
     served: served[index]!.map((rate, scenario) => {
       const most = Math.max(...served.map((row) => row[scenario]!));
@@ -267,14 +269,19 @@ function servedRateOf(runs: readonly StudyRun[]): number {
 
 const VERDICTS = { met: "valid", missed: "invalid", borderline: "unknown", unknown: "unknown" } as const;
 
-/** Returns the index of the outcome with the best mean, if any mean is known. */
-function bestOf({ isHigherBetter, isBand }: Criterion, outcomes: readonly Outcome[]): number | undefined {
+/** Returns the index of the outcome with the best mean, if any mean is known. A tie goes to a candidate that meets every requirement. */
+function bestOf(
+  { isHigherBetter, isBand }: Criterion,
+  outcomes: readonly Outcome[],
+  verdicts: readonly Verdict[],
+): number | undefined {
   if (isBand === true) return undefined;
   let best: { index: number; score: number } | undefined;
   for (const [index, { estimate, isLowerBound, range }] of outcomes.entries()) {
     if (estimate === undefined || isLowerBound || range !== undefined) continue;
     const score = isHigherBetter ? estimate.value : -estimate.value;
-    if (best === undefined || score > best.score) best = { index, score };
+    const winsTie = score === best?.score && verdicts[index] === "valid" && verdicts[best.index] !== "valid";
+    if (best === undefined || score > best.score || winsTie) best = { index, score };
   }
   return best?.index;
 }

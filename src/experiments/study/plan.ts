@@ -276,7 +276,9 @@ class Planner {
     return set.filter(([name, text]) => {
       const path = this.#resolve(name);
       const isReplaced = set.some(([other]) => other !== name && startsWith(path, this.#resolve(other)));
-      return isReplaced || !isDeepEqual(valueAtPath(this.#base.written, path), parseSettingValue(text));
+      const { written } = this.#base;
+      const before = valueAtPath(written, path) ?? defaultAt(path, written);
+      return isReplaced || !isDeepEqual(before, parseSettingValue(text));
     });
   }
 
@@ -628,10 +630,15 @@ function findUnreached({ document }: Scenario): string[] {
 function describeFaults(scenario: Scenario): string[] {
   const planned = plannedFaults(scenario, "1").filter(({ disabled }) => !disabled);
   return Array.from(Map.groupBy(planned, (fault) => fault.entry ?? fault).values(), ([first]) => {
-    const { every, until } = scenario.document.faults[first!.entry ?? -1] ?? {};
+    const { at, every, until } = scenario.document.faults[first!.entry ?? -1] ?? {};
+    const isFixed = at?.kind === "constant";
+    const start = first!.atUs === 0 || !isFixed ? "" : ` at ${formatTime(first!.atUs)}`;
     const repeats = every === undefined ? "" : `, every ${formatTime(every)}`;
     return (
-      formatFaultLabel(first!.text) + repeats + (until === undefined ? "" : ` until ${formatTime(until)}`)
+      formatFaultLabel(first!.text) +
+      start +
+      repeats +
+      (until === undefined ? "" : ` until ${formatTime(until)}`)
     );
   });
 }

@@ -236,7 +236,7 @@ function argumentsOf(
     if (order === "worse")
       return `${outcome.status === "met" ? "Neutral" : "Bad"}, because ${label} is ${value}, which is ${versus}${outcome.status === "met" ? " but meets the requirement" : ""}.`;
     if (outcome.versusBest === undefined && outcome.estimate !== undefined && orders.includes("noise"))
-      return `Neutral, because ${label} is ${value}, which is within the noise of another option.`;
+      return `Neutral, because ${label} is ${value}, which is within the noise of "${escape(candidates[orders.indexOf("noise")]!.name)}".`;
     return order === "noise" ? `Neutral, because ${label} is ${value}, which is ${versus}.` : [];
   });
   const own = risks.filter((risk) => risk.candidate === candidate);
