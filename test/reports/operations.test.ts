@@ -444,6 +444,33 @@ describe("normal operation in an SLO report", () => {
 });
 
 describe("runbook", () => {
+  it("does not call a failure harmless if it does harm with another seed", async () => {
+    // With seed 3, no write goes through the replica whose clock is ahead.
+    const text = await textOf(
+      "runbook",
+      `seed: 3
+services: { db: { program: quorum, nodes: 3 } }
+clients: { users: { calls: db, count: 3, rate: 10/s, keys: 2, mix: { read: 50, write: 50 } } }
+faults: [{ at: 5s, clock-step: db1, by: 1h }]
+checks: [linearizable]
+run: { until: 15s }`,
+    );
+    expect(text).toContain("none is known to cause significant harm");
+    expect(text).toContain("but does with seed 1");
+  });
+
+  it("does not offer to restart a system that stays crashed", async () => {
+    const text = await textOf(
+      "runbook",
+      `services: { jobs: { program: queue, consumer: worker }, worker: { concurrency: 2, serviceTime: 50ms } }
+clients: { users: { calls: jobs, rate: 5/s, mix: { write: 1 }, policy: { timeout: 2s } } }
+faults: [{ at: 10s, crash: worker }]
+run: { until: 30s }`,
+    );
+    expect(text).toContain("Start the crashed nodes");
+    expect(text).not.toContain("Restart worker");
+  });
+
   const shop = (faults: string): string => `services:
   web: { concurrency: 50, serviceTime: 1ms, calls: [db], policy: { timeout: 500ms } }
   db: { replicas: 1, concurrency: 50, serviceTime: 1ms }

@@ -61,6 +61,8 @@ export interface FailureStudy extends IsolatedFailure {
   readonly stalled: string | undefined;
   /** The significant harms that the failure adds to those of a normal run. */
   readonly harms: readonly Harm[];
+  /** If there are none, another seed with which there are some. */
+  readonly harmfulSeed: string | undefined;
   /** The significant harms of the normal run. */
   readonly normalHarms: readonly Harm[];
   readonly symptoms: readonly Symptom[];
@@ -102,6 +104,8 @@ const RESPONSE_DELAY = 1 / 3;
 /** A failure causes a harm that a normal run also has only if it raises it by this factor. */
 const MIN_INCREASE = 1.5;
 const RESTART_US = 1e6;
+/** A failure is harmless only if it is with these seeds too. */
+const OTHER_SEEDS = ["1", "2", "3", "4", "5"];
 
 export function runRunbookJob(source: SweepSource, job: RunbookJob): Parsed<RunbookOutput> {
   const parsed = parseLoaded(source, "a runbook");
@@ -224,11 +228,15 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     diagnoses: true,
     acceptsOutage: true,
   });
-  const { impact, yardstick } = measureImpact(failing.value, seed);
-  const usual = measureImpact(normal.value, seed, yardstick).impact;
-  const harms = harmsOf(impact).filter(
-    ({ id, value }) => value > MIN_INCREASE * (harmOf(usual, id)?.value ?? 0),
-  );
+  const compare = (own: string) => {
+    const { impact, yardstick } = measureImpact(failing.value, own);
+    const usual = measureImpact(normal.value, own, yardstick).impact;
+    const harms = harmsOf(impact).filter(
+      ({ id, value }) => value > MIN_INCREASE * (harmOf(usual, id)?.value ?? 0),
+    );
+    return { harms, usual };
+  };
+  const { harms, usual } = compare(seed);
   const disturbances = disturbancesOf(run.cluster, untilUs);
   // Scripted requests are not a disturbance, and a curve can change the load too slowly to be one.
   const onsetUs =
@@ -255,6 +263,10 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     requests: operations.invoke,
     stalled: describeStalledClients(failing.value),
     harms,
+    harmfulSeed:
+      harms.length > 0 || exceededLimit !== undefined
+        ? undefined
+        : OTHER_SEEDS.find((other) => other !== seed && compare(other).harms.length > 0),
     normalHarms: harmsOf(usual),
     symptoms: symptoms.value,
     recovery,
@@ -430,6 +442,17 @@ function repairs(
     );
   });
   const congested = systems.filter(({ name = UNNAMED.replica }) => diagnosis?.path.includes(name));
+  const down = enabledFaults(scenario).flatMap(({ entry, atUs: fromUs }) => {
+    const fault = scenario.document.faults[entry ?? -1];
+    const isActive = fault && "crash" in fault && fromUs < atUs && fromUs + (fault.for ?? Infinity) > atUs;
+    return isActive ? fault.crash : [];
+  });
+  const mayBeDown = (system: (typeof systems)[number]): boolean =>
+    down.some((target) => {
+      const [name] = target.split(".");
+      const owner = systems.find((one) => one.name === name || one.replicas.includes(name!));
+      return (owner ?? system) === system;
+    });
   const scaleOuts = systems.flatMap((system) => {
     const { name, settings } = system;
     const max = settings.replicaSet?.maxReplicas ?? 0;
@@ -448,7 +471,8 @@ function repairs(
   });
   return [
     ...undoing,
-    ...congested.map(({ name }) => restart(name ?? "all")),
+    // A second crash would not end the first one.
+    ...congested.filter((one) => !mayBeDown(one)).map(({ name }) => restart(name ?? "all")),
     ...scaleOuts,
     ...(congested.length > 0 && blocks.length > 0
       ? [

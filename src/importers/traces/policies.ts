@@ -145,41 +145,50 @@ export function markOutages(requests: readonly Request[]): number {
   return 0;
 }
 
-const NO_PAIRS: readonly [Request, Request][] = [];
+type Pair = readonly [earlier: Request, later: Request];
+
+const NO_PAIRS: readonly Pair[] = [];
+const gapOfPair = ([earlier, later]: Pair): number => later.sentUs - earlier.receivedUs;
 
 /** Links each retry among the calls of an endpoint to its failed attempt, and removes it from the calls. */
-export function linkRetries({ requests }: Endpoint, toleranceUs: number): void {
+export function linkRetries(from: Endpoint, toleranceUs: number): void {
   const retries = new Set<Request>();
   const targets = new Set(
-    callsOf(requests)
+    callsOf(from.requests)
       .filter(({ outcome }) => outcome !== "ok")
       .map(({ endpoint }) => endpoint),
   );
   for (const target of targets) {
-    const lists = requests
+    const lists = from.requests
       .map(({ calls }) => calls.filter(({ endpoint, topic }) => endpoint === target && topic === undefined))
       .filter(({ length }) => length > 0);
-    const pairs = lists.map((calls) => (calls.length === 1 ? NO_PAIRS : pairRetries(calls, toleranceUs)));
-    if (
-      isLoop(
-        lists,
-        pairs.map(({ length }) => length),
-      )
-    )
-      continue;
+    const pairsAfter = (hasFailed: boolean) =>
+      lists.map((calls) => (calls.length === 1 ? NO_PAIRS : pairCalls(calls, hasFailed, toleranceUs)));
+    let pairs = pairsAfter(true);
+    // In a loop, the next item also follows a failure. Only a backoff tells a retry from it.
+    const itemGaps = sortedOf(pairsAfter(false).flat().map(gapOfPair));
+    const isRepeated = itemGaps.length >= 0.1 * lists.length;
+    const backoffUs = isRepeated ? 2 * Math.max(0, percentile(itemGaps, 0.95)) + toleranceUs : Infinity;
+    const delayed = pairs.map((own) => own.filter((pair) => gapOfPair(pair) > backoffUs));
+    const hasBackoff = delayed.flat().length >= Math.max(1, 0.25 * pairs.flat().length);
+    if (hasBackoff) pairs = delayed;
+    if (isLoop(lists, pairs, hasBackoff)) continue;
+    if (isRepeated && !hasBackoff) (from.uncertainRetries ??= new Set()).add(target);
     for (const [failed, retry] of pairs.flat()) retries.add((failed.retry = retry));
   }
   for (const caller of new Set(Array.from(retries, (retry) => retry.caller!)))
     caller.calls = caller.calls.filter((call) => !retries.has(call));
 }
 
-/** Pairs each failed attempt with the next call that starts after it and is not another's retry. */
-function pairRetries(calls: readonly Request[], toleranceUs: number): [Request, Request][] {
-  const failed = calls.filter(({ outcome }) => outcome !== "ok").sort((a, b) => a.receivedUs - b.receivedUs);
-  const pairs: [Request, Request][] = [];
+/** Pairs each failed call, or each successful one, with the next call that starts after it and has no other partner. */
+function pairCalls(calls: readonly Request[], hasFailed: boolean, toleranceUs: number): Pair[] {
+  const ended = calls
+    .filter(({ outcome }) => (outcome !== "ok") === hasFailed)
+    .sort((a, b) => a.receivedUs - b.receivedUs);
+  const pairs: Pair[] = [];
   const seen = new Set<Request>();
   for (const call of calls) {
-    const first = failed[pairs.length];
+    const first = ended[pairs.length];
     if (first !== undefined && seen.has(first) && first.receivedUs <= call.sentUs + toleranceUs)
       pairs.push([first, call]);
     seen.add(call);
@@ -188,10 +197,18 @@ function pairRetries(calls: readonly Request[], toleranceUs: number): [Request, 
 }
 
 /** Returns whether the calls after failures are the next items of a loop, in which a failure adds no call. */
-function isLoop(lists: readonly (readonly Request[])[], retryCounts: readonly number[]): boolean {
-  const counts = lists.map(({ length }) => length);
-  const items = counts.map((count, at) => count - retryCounts[at]!);
-  if (standardDeviation(counts) < standardDeviation(items)) return true;
+function isLoop(
+  lists: readonly (readonly Request[])[],
+  pairs: readonly (readonly Pair[])[],
+  hasBackoff: boolean,
+): boolean {
+  // A final failure can end a loop early.
+  const complete = [...lists.keys()].filter((at) => lists[at]!.at(-1)!.outcome === "ok");
+  const counts = complete.map((at) => lists[at]!.length);
+  const items = complete.map((at) => lists[at]!.length - pairs[at]!.length);
+  const [withRetries, without] = [counts, items].map(standardDeviation) as [number, number];
+  if (withRetries < without) return true;
+  if (hasBackoff || (without === 0 && withRetries > 0)) return false;
   // With retries, the last call of a loop fails much less often than the others.
   const failureRateOf = (calls: readonly Request[]): number =>
     mean(calls.map(({ outcome }) => Number(outcome !== "ok")));
@@ -463,6 +480,7 @@ function retryOf(
     return new Map([["maxAttempts", { value: 1, basis: "lower bound", detail, alternative: 3 }]]);
   const ended = exhausted.filter((chain) => !cut.has(chain.at(-1)!));
   const maxAttempts =
+    findAttemptsInLoop(chains, ended, most) ??
     findLoweredAttempts(chains, ended, most) ??
     findUnevenAttempts(chains, ended) ??
     (isExact
@@ -489,6 +507,20 @@ function retryOf(
       alternative: FAILURES.timeout,
     });
   return retry;
+}
+
+/** Returns the fewest attempts after which a call failed, if the longest chains can include further items of a loop. */
+function findAttemptsInLoop(
+  chains: readonly (readonly Request[])[],
+  exhausted: readonly (readonly Request[])[],
+  most: number,
+): Finding | undefined {
+  const isUncertain = ([first]: readonly Request[]): boolean =>
+    first!.caller?.endpoint.uncertainRetries?.has(first!.endpoint) === true;
+  if (most === 1 || !chains.filter(({ length }) => length === most).every(isUncertain)) return undefined;
+  const value = exhausted.reduce((fewest, { length }) => Math.min(fewest, length), most);
+  const detail = "without a backoff, a retry looks like the next item of a loop";
+  return { value, basis: "assumed", detail, alternative: value < most ? most : most + 2 };
 }
 
 /** Returns the attempts of the latest failed calls, if earlier calls made more too often for that to be chance. */

@@ -17,6 +17,8 @@ export interface Endpoint {
   readonly service: Service;
   readonly words: readonly string[];
   requests: Request[];
+  /** The endpoints that it calls in a loop, and whose retries cannot be told from the next item. */
+  uncertainRetries?: Set<Endpoint>;
 }
 
 /** Times are microseconds since the first span. `startUs` and `endUs` use the server's clock, and the others the caller's. */

@@ -113,14 +113,16 @@ export async function writeRunbook(context: ReportContext): Promise<string[]> {
 }
 
 /** Returns whether a failure can cause harm that its run does not show. */
-const isOpen = ({ recovery, onsetUs, requests, stalled, lastingSlo }: FailureStudy): boolean =>
-  stalled !== undefined ||
+const isOpen = ({ recovery, onsetUs, requests, stalled, lastingSlo, harmfulSeed }: FailureStudy): boolean =>
+  (stalled ?? harmfulSeed) !== undefined ||
   requests < MIN_REQUESTS ||
   lastingSlo !== undefined ||
   (onsetUs !== undefined && recovery !== undefined && recovery.kind !== "recovered");
 
 function describeOpen(study: FailureStudy): string {
-  const { stalled, requests } = study;
+  const { stalled, requests, harmfulSeed } = study;
+  if (harmfulSeed !== undefined && study.lastingSlo === undefined)
+    return `does no significant harm with this seed, but does with seed ${harmfulSeed}. To analyze it, use that seed.`;
   if (stalled !== undefined) return `is inconclusive: ${stalled}.`;
   return `does no significant harm within the run, but may later. ${requests < MIN_REQUESTS ? `The run has only ${pluralize(requests, "request")}.` : describeRecovery(study)}`;
 }

@@ -162,7 +162,18 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
         formatObjective(group.slo),
         doc.link(formatAttainment(group.normal, group), normalRun),
         ...(hasFaults
-          ? [doc.link(formatAttainment(group.runs, { tooShort: group.isExposed ? stalled : undefined }), run)]
+          ? [
+              doc.link(
+                formatAttainment(group.runs, {
+                  tooShort: group.isOngoing
+                    ? "the incident is not over"
+                    : group.isExposed
+                      ? (stalled ?? group.inconclusive)
+                      : undefined,
+                }),
+                run,
+              ),
+            ]
           : []),
       ]),
     ),
@@ -469,7 +480,9 @@ function headline(group: Group, runs: readonly SloRun[]): string {
     (group.tooShort === undefined ? "" : ` The runs do not represent a month: ${group.tooShort}.`);
   if (!hasFaults) return opening;
   const ending = group.isOngoing
-    ? ", and is not over when the run ends"
+    ? runs[0]!.isRepeating
+      ? " within the run, and repeats without end"
+      : ", and is not over when the run ends"
     : group.inconclusive === undefined
       ? ""
       : `, and may use more later: ${group.inconclusive}`;

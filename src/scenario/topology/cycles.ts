@@ -172,8 +172,8 @@ function rareClientsOf({ document }: Scenario): Cycle[] {
   const mostPerUs = groups.reduce((most, { perUs }) => Math.max(most, perUs), 0);
   return groups.flatMap(({ name, perUs, isEndless }) => {
     if (!isEndless || perUs === 0 || MIN_CYCLES * perUs >= mostPerUs) return [];
-    const periodUs = Math.round(1 / perUs);
-    return { description: `"${name}" sends a request about every ${formatDuration(periodUs)}`, periodUs };
+    const periodUs = Math.round(Number((1 / perUs).toPrecision(3)));
+    return { description: `"${name}" sends a request about every ${formatTime(periodUs)}`, periodUs };
   });
 }
 

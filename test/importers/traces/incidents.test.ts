@@ -394,3 +394,33 @@ it("does not take a slow request that blocks the only slot for a pause", async (
   expect(text).toContain("concurrency: 1 # measured");
   expect(notes).not.toContain("pause");
 });
+
+it.each([
+  [2, 50, "stops", "2 # measured"],
+  [2, 50, "continues", "2 # measured"],
+  [2, 0, "stops", "2 # assumed"],
+  [2, 0, "continues", "2 # assumed"],
+  [1, 0, "stops", "1 # measured"],
+  [1, 0, "continues", "1 # measured"],
+])(
+  "finds %d attempts with a backoff of %d ms in a loop that %s after a failure",
+  async (attempts, backoffMs, mode, expected) => {
+    const { text } = await importedSpans(
+      traces(1_200, 10, (from, _, random) => {
+        const calls: Span[] = [];
+        let [t, isOk] = [from, true];
+        for (let item = 0; item < 3 && (isOk || mode === "continues"); item++) {
+          isOk = false;
+          for (let attempt = 0; attempt < attempts && !isOk; attempt++) {
+            t += attempt > 0 ? backoffMs : 0;
+            isOk = random() > 0.15;
+            calls.push(isOk ? answered(t) : timedOut(t));
+            t += isOk ? 22 : 500;
+          }
+        }
+        return request(from, t, calls, isOk ? undefined : "failed");
+      }),
+    );
+    expect(text).toContain(`maxAttempts: ${expected}`);
+  },
+);
