@@ -1,4 +1,8 @@
 import { expect } from "vitest";
+import { ENGINE } from "../../src/scenario/index.ts";
+import { DEFAULT_SAVED_VIEW } from "../../src/ui/run/link/link-state.ts";
+import { linkHash } from "../../src/ui/run/link/write-link.ts";
+import { courseHash } from "../../src/ui/views/courses/course-file.ts";
 import { axeFindings, browserTest } from "./browser.ts";
 import { goToStep } from "./lesson-steps.ts";
 import { escape, waitForRun } from "./run-page-steps.ts";
@@ -70,4 +74,40 @@ browserTest("the handout link of a new course opens in another browser", async (
   const other = (await openPage(hash!, { reducedMotion: "reduce" })).page;
   await other.getByText("My course").waitFor();
   await other.locator(".sheet-choices").waitFor();
+});
+
+/** Returns a link such as Share creates on the Report tab of a user's own scenario. */
+function reportLink(): Promise<string> {
+  const text =
+    "lightcone: 2\nservices: { api: {} }\nclients: { users: { calls: api, rate: 5/s } }\nrun: { until: 1s }";
+  const run = { lightcone: "run", version: 1, engine: ENGINE, set: [], branches: [], shown: 0 } as const;
+  const view = { ...DEFAULT_SAVED_VIEW, workspace: "report", report: "design" } as const;
+  const position = { timeUs: 0, selection: { kind: "none" }, view } as const;
+  return linkHash({ run: { ...run, file: "mine.yaml", text, seed: "1" }, position }, undefined);
+}
+
+browserTest("a handout points to the studies and reports of a course", async ({ openPage }) => {
+  const steps = [
+    { lesson: `#/study/x/${"a".repeat(2_400)}`, title: "My study" },
+    { lesson: await reportLink(), title: "My report" },
+    { lesson: "#/study/studies/checkout", title: "Checkout" },
+    { lesson: "#/run/studies/checkout?workspace=report&report=adr", title: "Decision" },
+    { lesson: "b".repeat(500) },
+  ];
+  const hash = (await courseHash({ title: "Design", steps })).replace("#/", "#/handout/");
+  const { page, problems } = await openPage(hash, { viewport: { width: 390, height: 844 } });
+  await page.getByText(/^There is no lesson “b/).waitFor();
+  const sheets = page.getByRole("article");
+  expect(await sheets.getByRole("heading").allTextContents()).toEqual([
+    "My study",
+    "My report",
+    "Checkout",
+    "Decision",
+  ]);
+  expect(await sheets.getByRole("link", { name: "Open the report" }).first().getAttribute("href")).toBe(
+    steps[1]!.lesson,
+  );
+  expect(await sheets.getByText(/^http/).count()).toBe(2);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+  expect([...(await axeFindings(page)), ...problems]).toEqual([]);
 });

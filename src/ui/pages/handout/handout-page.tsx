@@ -31,7 +31,7 @@ import { splitLesson } from "../../views/lesson/lesson-sections.ts";
 import { Markdown } from "../../views/lesson/markdown.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { unpackCourse } from "../../views/courses/course-file.ts";
-import { findCourse, type Course } from "../../views/courses/courses.ts";
+import { findCourse, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { parseRoute, runHash } from "../../shared/navigation/route.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -57,7 +57,18 @@ interface Lesson extends SheetSource {
   readonly hash?: string;
   /** Why the lesson cannot be printed. */
   readonly problem?: string;
+  /** A step of a course that only the app can show. */
+  readonly pointer?: StepPointer;
 }
+
+interface StepPointer {
+  readonly kind: "study" | "report" | "page";
+  readonly title: string | undefined;
+  readonly hash: string;
+}
+
+/** A longer URL is not printed, because nobody would type it. */
+const MAX_PRINTED_HASH_LENGTH = 100;
 
 const NONE: readonly Lesson[] = [];
 
@@ -92,6 +103,7 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
         {title !== undefined && <p className="read strong">{title}</p>}
         {runs.map((run, index) => {
           const lesson = lessons[index]!;
+          if (lesson.pointer) return <PointerSheet key={uniqueKey(lesson.name)} {...lesson.pointer} />;
           const neutralTitle = lessons.length === 1 ? "Make a prediction" : `Lesson ${index + 1}`;
           return run === undefined ? (
             <p key={uniqueKey(lesson.name)}>
@@ -121,9 +133,26 @@ async function loadHandout(of: string): Promise<{ lessons: Lesson[]; course?: Co
   if (linked?.ok === false) return { lessons: [missing(`This course cannot be read: ${linked.error}`)] };
   // The saved course may have newer versions of its lessons than the link.
   const course = findCourse(linked?.value.name ?? of) ?? linked?.value;
-  const names = course?.steps.map(({ lesson }) => lesson) ?? [of.startsWith("x/") ? `#/${of}` : of];
+  const lessons = course?.steps.map(loadStep) ?? [loadLesson(of.startsWith("x/") ? `#/${of}` : of)];
   const offline = missing("A lesson could not be loaded. Reload the page when you are back online");
-  return { course, lessons: await Promise.all(names.map((name) => loadLesson(name).catch(() => offline))) };
+  return { course, lessons: await Promise.all(lessons.map((lesson) => lesson.catch(() => offline))) };
+}
+
+async function loadStep({ lesson, title }: CourseStep): Promise<Lesson> {
+  const kind = lesson.startsWith("#") ? await pointerKindOf(lesson) : undefined;
+  return kind === undefined
+    ? loadLesson(lesson)
+    : { name: "", text: "", pointer: { kind, title, hash: lesson } };
+}
+
+/** Returns what a URL fragment opens, or undefined if it is a lesson or is invalid. */
+async function pointerKindOf(hash: string): Promise<StepPointer["kind"] | undefined> {
+  const route = parseRoute(hash, "");
+  if (route.page === "unknown") return undefined;
+  if (route.page !== "run" && route.page !== "link") return route.page === "study" ? "study" : "page";
+  const link = route.page === "link" ? await readLink(route.packed, galleryText) : undefined;
+  const workspace = route.workspace ?? (link?.ok ? link.value.state.position.view.workspace : undefined);
+  return workspace === "report" ? "report" : undefined;
 }
 
 /** @param name - A scenario name or a URL fragment. */
@@ -145,6 +174,19 @@ async function loadLesson(name: string): Promise<Lesson> {
 
 function missing(problem: string): Lesson {
   return { name: "", text: "", problem };
+}
+
+function PointerSheet({ kind, title, hash }: StepPointer): ReactNode {
+  const isPrinted = hash.length <= MAX_PRINTED_HASH_LENGTH && !isFile();
+  return (
+    <article className="sheet of-pointer">
+      <h1>{title ?? `A ${kind}`}</h1>
+      <p className="read">
+        This step is not printed. <a href={hash}>Open the {kind}</a> from the course in Lightcone.
+      </p>
+      {isPrinted && <p className="xs quiet">{linkTo(hash)}</p>}
+    </article>
+  );
 }
 
 interface SheetProps {
@@ -311,6 +353,7 @@ async function simulateSheet(
   sheet: SheetSource,
 ): Promise<SheetRun | ReplayedOutage | undefined> {
   const { name, saved, gallerySeed } = sheet;
+  if (name === "") return undefined;
   const outage = await replayOutage(engine, name);
   if (outage !== undefined) return outage;
   // A link can show a changed run, to which the text and the answer key do not apply.
