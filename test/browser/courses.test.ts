@@ -111,3 +111,22 @@ browserTest("a handout points to the studies and reports of a course", async ({ 
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
   expect([...(await axeFindings(page)), ...problems]).toEqual([]);
 });
+
+browserTest("the course editor adds studies, and says why it rejects a link", async ({ openPage }) => {
+  const { page } = await openPage("#/course");
+  await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("#/study/studies/checkout");
+  await page.getByText("Add a lesson of your own").click();
+  await page.getByLabel("Lesson link").fill("https://example.com/#/glossary");
+  await page.getByText(/^This is not a link to a lesson/).waitFor();
+  await page.getByLabel("Lesson link").fill("https://example.com/#/study/studies/stores?seeds=3");
+  await page.getByText("Enter a title for this step.").waitFor();
+  await page.getByLabel("Lesson title").fill("Stores");
+  await page.getByRole("button", { name: "Add it" }).click();
+  await page.getByText("This link is in the course.").waitFor();
+  const links = page.locator(".course-lessons a");
+  expect(await links.evaluateAll((all) => all.map((link) => link.getAttribute("href")))).toEqual([
+    "#/study/studies/checkout",
+    "#/study/studies/stores?seeds=3",
+  ]);
+  expect(await links.first().textContent()).toMatch(/checkout/i);
+});

@@ -1,4 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { studies } from "../../views/scenario-list/entries.ts";
 import { LessonOptions, useOwnLessons } from "../../views/scenario-list/lesson-options.tsx";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
@@ -9,6 +10,7 @@ import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { isFile, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import {
   LinkButton,
+  Options,
   OutlineButton,
   Select,
   TextButton,
@@ -105,6 +107,7 @@ export function CoursePage({ packed, isEditing }: { packed: string; isEditing?: 
           ))}
         </ol>
         <AddLesson
+          steps={steps}
           onAdd={(lesson, title) => {
             if (steps.every((step) => step.lesson !== lesson)) setSteps([...steps, { lesson, title }]);
           }}
@@ -113,6 +116,9 @@ export function CoursePage({ packed, isEditing }: { packed: string; isEditing?: 
           <TextButton onClick={() => setCourse({ ...course, steps: START_COURSE?.steps ?? [] })}>
             Start with the lessons of “{START_COURSE.title}”
           </TextButton>
+        )}
+        {!validated.ok && steps.length > 0 && course.title.trim() !== "" && (
+          <p role="alert">This course cannot be shared: {validated.error}.</p>
         )}
         {validated.ok && (
           <p className="actions">
@@ -184,20 +190,38 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
   );
 }
 
-/** Adds a lesson from the gallery, or a custom lesson by its link. */
-function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
+const STUDY_OPTIONS = studies.map(({ name, title = name }) => [`#/study/${name}`, title] as const);
+
+interface AddLessonProps {
+  readonly steps: readonly CourseStep[];
+  readonly onAdd: (lesson: string, title?: string) => void;
+}
+
+/** Adds a lesson or study from the gallery, or any lesson, run, report or study by its link. */
+function AddLesson({ steps, onAdd }: AddLessonProps): ReactNode {
   const { link, title } = useCourseDraft();
   const own = useOwnLessons();
-  const lessonHash = /#\/(?:x|run|lesson)\/.+$/.exec(link)?.[0];
+  const lessonHash = /#\/(?:x|run|lesson|study)\/.+$/.exec(link.trim())?.[0];
+  const problem =
+    lessonHash === undefined
+      ? "This is not a link to a lesson, run, report or study. Open one, and copy the link from Share."
+      : steps.some(({ lesson }) => lesson === lessonHash)
+        ? "This link is in the course."
+        : title.trim() === ""
+          ? "Enter a title for this step."
+          : undefined;
+  const titles = new Map<string, string>([
+    ...STUDY_OPTIONS,
+    ...own.map((one) => [one.hash, one.title] as const),
+  ]);
   return (
     <div className="course-add">
-      <Select
-        aria-label="Add a lesson"
-        value=""
-        onChange={(name) => onAdd(name, own.find(({ hash }) => hash === name)?.title)}
-      >
+      <Select aria-label="Add a lesson" value="" onChange={(name) => onAdd(name, titles.get(name))}>
         <option value="">Add a lesson…</option>
         <LessonOptions own={own} />
+        <optgroup label="Trade-off studies">
+          <Options options={STUDY_OPTIONS} />
+        </optgroup>
       </Select>
       <details>
         <summary>Add a lesson of your own</summary>
@@ -209,12 +233,10 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
           Lesson title{" "}
           <TextInput value={title} onChange={(value) => useCourseDraft.setState({ title: value })} />
         </label>
-        <OutlineButton
-          disabled={lessonHash === undefined || title.trim() === ""}
-          onClick={() => onAdd(lessonHash!, title.trim())}
-        >
+        <OutlineButton disabled={problem !== undefined} onClick={() => onAdd(lessonHash!, title.trim())}>
           Add it
-        </OutlineButton>
+        </OutlineButton>{" "}
+        <output className="second">{link.trim() !== "" && problem}</output>
       </details>
     </div>
   );

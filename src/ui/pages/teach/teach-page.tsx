@@ -1,19 +1,17 @@
 import type { ReactNode } from "react";
-import { gallery } from "virtual:gallery";
 import { courses } from "virtual:gallery-details";
 import { startWriting } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { goTo, visitNow } from "../../shared/navigation/url.ts";
 import { toggleProjector, useTheme } from "../../shared/theme/theme-store.ts";
 import { useSavedCourses } from "../../views/courses/course-storage.ts";
+import { studies } from "../../views/scenario-list/entries.ts";
 import { LessonOptions, useOwnLessons } from "../../views/scenario-list/lesson-options.tsx";
 import { ScenarioChooser } from "../../views/scenario-list/scenario-options.tsx";
 import { setShareOpen } from "../../views/share/share-store.ts";
 import { SiteCard, SitePage, SiteSection } from "../../views/site/site-page.tsx";
 import { OwnCourses } from "../courses/own-courses.tsx";
 import { Options } from "../../shared/components/controls.tsx";
-
-const STUDIES = gallery.filter(({ name }) => name.startsWith("studies/"));
 
 /** Lists the tools for preparing, giving and assessing a class. */
 export function TeachPage(): ReactNode {
@@ -70,7 +68,7 @@ export function TeachPage(): ReactNode {
               prompt="Choose a study"
               onChoose={(name) => goTo(`#/study/${name}`)}
             >
-              <Options options={STUDIES.map(({ name, title = name }) => [name, title])} />
+              <Options options={studies.map(({ name, title = name }) => [name, title])} />
             </ScenarioChooser>
           </SiteCard>
           <SiteCard

@@ -48,6 +48,9 @@ export const knownBad: readonly GalleryEntry[] = gallery
   .filter(({ name }) => name.startsWith("known-bad/"))
   .map(entryOf);
 
+/** The worked trade-off studies. */
+export const studies: readonly GalleryHead[] = gallery.filter(({ name }) => name.startsWith("studies/"));
+
 export function entryOf(head: GalleryHead): GalleryEntry {
   return { ...head, ...details[head.name] };
 }
