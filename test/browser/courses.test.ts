@@ -130,3 +130,13 @@ browserTest("the course editor adds studies, and says why it rejects a link", as
   ]);
   expect(await links.first().textContent()).toMatch(/checkout/i);
 });
+
+browserTest("a report in a course links to the next step", async ({ openPage }) => {
+  const steps = [{ lesson: await reportLink(), title: "My report" }, { lesson: "pairs/cap" }];
+  const { page, problems } = await openPage(await courseHash({ title: "Design", steps }));
+  await page.getByRole("link", { name: "My report" }).click();
+  await page.getByRole("article", { name: "Report" }).waitFor();
+  await page.getByRole("link", { name: /^Next: / }).click();
+  await page.waitForURL(/pairs\/cap/);
+  expect(problems).toEqual([]);
+});

@@ -20,7 +20,7 @@ import { OutlineButton, TextButton } from "../../shared/components/controls.tsx"
 import { docHash, withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
-import { coursePositionOfUrl, findNextLesson } from "../../views/courses/courses.ts";
+import { NextStep } from "../../views/courses/next-step.tsx";
 import { commandLine } from "../../views/experiments/command-line.ts";
 import { rememberStudy } from "../../views/experiments/experiment-memory.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
@@ -78,11 +78,6 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
   const { result, progress } = experiment.results;
   const findings = useMemo(() => result && findingsOf(result), [result]);
   const isDone = experiment.phase === "done";
-  // A course lists a study by its URL, which changes with the number of seeds.
-  const [next] = useState(() => {
-    const position = coursePositionOfUrl(location.hash);
-    return position && findNextLesson(location.hash, position);
-  });
   const open: OpenRun = (run, description) => {
     rememberStudy(from.source.text, location.hash);
     void from.hashOf(run.set, run.seed).then((hash) => visitRun(hash, description));
@@ -103,7 +98,7 @@ function StudyView({ scenario: { from }, seeds, onSeeds }: StudyViewProps): Reac
           <TextButton onClick={() => onSeeds(2 * result!.seeds)}>Use {2 * result!.seeds} seeds</TextButton>
         )}
         {isDone && <OutlineButton onClick={() => void openReport()}>Write a decision record</OutlineButton>}
-        {next !== undefined && <a href={next.href}>Next: {next.title}</a>}
+        <NextStep />
       </div>
       {result !== undefined && findings !== undefined && (
         <>

@@ -25,6 +25,7 @@ import {
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { docHash } from "../../shared/navigation/route.ts";
 import { useIsUnsolvedExercise } from "../common/exercise-state.ts";
+import { NextStep } from "../courses/next-step.tsx";
 import { ExperimentProgress } from "../experiments/experiment-progress.tsx";
 import { Markdown } from "../lesson/markdown.tsx";
 import {
@@ -154,6 +155,7 @@ function Chooser({ format, options }: Choice): ReactNode {
         </label>
       ))}
       {names.length > 0 && <OutlineButton type="submit">Apply</OutlineButton>}
+      <NextStep />
     </Form>
   );
 }
