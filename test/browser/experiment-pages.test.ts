@@ -53,6 +53,22 @@ browserTest("a study in a course links to the next step", async ({ openPage }) =
   expect([page.url().includes("cp-partition"), problems]).toEqual([true, []]);
 });
 
+browserTest("a scenario without a study offers a starter section that runs", async ({ openPage }) => {
+  const text = `lightcone: 2
+services: { api: { concurrency: 1, serviceTime: exponential(20ms) } }
+clients: { users: { calls: api, rate: 10/s } }
+run: { until: 2s }
+`;
+  const hashOf = (yaml: string): Promise<string> =>
+    generatedRunHash({ engine: ENGINE, file: "mine.yaml", text: yaml, seed: "1" }, 0);
+  const { page, problems } = await openPage((await hashOf(text)).replace("#/", "#/sweep/"));
+  await page.getByRole("link", { name: "Trade-off study" }).click();
+  const starter = await page.locator(".study-starter pre").textContent();
+  expect([...(await axeFindings(page)), ...problems]).toEqual([]);
+  const studied = await openPage((await hashOf(text + starter!)).replace("#/", "#/study/"));
+  await studied.page.getByRole("button", { name: /^three-replicas, / }).waitFor();
+});
+
 browserTest("a teacher's own study opens with the same result in a fresh profile", async ({ openPage }) => {
   const text = `lightcone: 2
 title: My own study

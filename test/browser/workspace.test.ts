@@ -89,6 +89,7 @@ browserTest(
     // A cluster without a request rate has no recovery threshold.
     expect(await kinds.allTextContents()).toEqual([
       "Sweep",
+      "Trade-off study",
       "Sensitivity analysis",
       "Optimization",
       "Fuzz",

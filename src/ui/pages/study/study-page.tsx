@@ -17,6 +17,7 @@ import {
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { docHash, withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
@@ -42,10 +43,45 @@ export function StudyPage({ of, query }: { readonly of: string; readonly query: 
   const hash = formHash("study", urlParams, [["seeds", seeds?.toString()]]);
   return (
     <ExperimentPage kind="study" {...{ urlParams, hash }}>
-      {(scenario) => (
-        <StudyView {...{ scenario }} seeds={seeds && Math.min(seeds, MAX_STUDY_SEEDS)} onSeeds={setSeeds} />
-      )}
+      {(scenario) =>
+        scenario.hasStudy ? (
+          <StudyView {...{ scenario }} seeds={seeds && Math.min(seeds, MAX_STUDY_SEEDS)} onSeeds={setSeeds} />
+        ) : (
+          <StudyStarter {...{ scenario }} />
+        )
+      }
     </ExperimentPage>
+  );
+}
+
+/** Explains how to add a study to a scenario that has none. */
+function StudyStarter({ scenario: { paths } }: { readonly scenario: SweepScenario }): ReactNode {
+  const service = paths.map((path) => /^(services\.[^.]+)\.concurrency$/.exec(path)?.[1]).find(Boolean);
+  const starter = `study:
+  question: Which design is best?
+  candidates:
+    as-is: {}
+    ${service === undefined ? "# changed: { PATH: VALUE }" : `three-replicas: { ${service}.replicas: 3 }`}
+  require: metric(availability) > 99%
+  minimize: latency p99
+`;
+  return (
+    <main className="study study-starter">
+      <h2 className="experiment-result">This scenario has no study yet.</h2>
+      <p className="experiment-lead">
+        A trade-off study runs several designs under the same conditions, and tests each against your
+        requirements. In the Edit tab, add this section to the end of the YAML, and change the candidates and
+        requirements to your own. Then return here.
+      </p>
+      <pre className="mono">{starter}</pre>
+      <p className="actions">
+        <CopyButton className="primary" text={starter} itemName="study section">
+          Copy the section
+        </CopyButton>
+        <a href={docHash("studies", "write-a-study")}>How to write a study</a>
+        <a href="#/study/studies/checkout">See a worked study</a>
+      </p>
+    </main>
   );
 }
 

@@ -17,15 +17,17 @@ import { useSweepScenario, type SweepScenario } from "./use-sweep-scenario.ts";
 import "../common/run-result.css";
 import "./experiment.css";
 
-const NO_STUDY =
-  'The scenario has no study. Add one in the Edit tab, such as study: { require: "metric(latency p99) < 200ms" }.';
+const STUDY_RUN = "This is one run of a study. Open the Run tab, and choose Back to the study.";
 
 /** The title of each experiment and, unless it applies to every scenario, the test of whether it does. */
 const EXPERIMENTS: Readonly<
   Record<ExperimentKind, readonly [string, ((scenario: SweepScenario) => Result<unknown, string>)?]>
 > = {
   sweep: ["Sweep"],
-  study: ["Trade-off study", ({ hasStudy }) => (hasStudy ? ok(true) : err(NO_STUDY))],
+  study: [
+    "Trade-off study",
+    ({ hasStudy, from }) => (!hasStudy && /^study:/m.test(from.source.text) ? err(STUDY_RUN) : ok(true)),
+  ],
   sensitivity: ["Sensitivity analysis"],
   optimize: ["Optimization"],
   threshold: ["Recovery threshold", ({ threshold }) => threshold],
