@@ -81,8 +81,10 @@ function render(token: MarkedToken, context: Context): ReactNode {
     case "heading":
       // The page title is the h1, so lesson headings start at h2.
       return renderAll(token.tokens, context, token.depth <= 2 ? "h2" : token.depth === 3 ? "h3" : "h4");
-    case "paragraph":
-      return renderAll(token.tokens, context, "p");
+    case "paragraph": {
+      const content = renderAll(token.tokens, context, "p");
+      return context.diagrams && token.tokens[0]?.type === "image" ? scrollable(content) : content;
+    }
     case "list":
       return renderAll(token.items, context, token.ordered ? "ol" : "ul");
     case "list_item": {
