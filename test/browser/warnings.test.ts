@@ -20,3 +20,14 @@ browserTest("shows a notice for settings and faults that have no effect", async 
   expect(text).toContain('"heal all" at 500ms had no effect');
   expect(problems).toEqual([]);
 });
+
+browserTest("shortens the warnings on a phone", async ({ visit }) => {
+  const { page } = await visit(await scenarioUrl("a.yaml", SOURCE), {
+    viewport: { width: 390, height: 844 },
+  });
+  const more = page.getByRole("button", { name: "Show all 2" });
+  await more.waitFor();
+  expect(await page.locator(".notice").innerText()).not.toContain("heal all");
+  await more.click();
+  await page.locator(".notice", { hasText: "heal all" }).waitFor();
+});

@@ -2,8 +2,11 @@ import { useEffect, useState, type ReactNode } from "react";
 import type { RunForecast } from "../../../session/index.ts";
 import { queryEngine } from "../../run/engine/connection.ts";
 import { useRun } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
 
 const MAX_SHOWN = 3;
 /** A run that ends within this time shows only the warnings of its report. */
@@ -16,7 +19,9 @@ export function RunNotices(): ReactNode {
   const report = useRun((state) => state.report);
   const isDone = useRun((state) => state.done);
   const forecast = useForecast();
-  useWarnings((report ?? forecast)?.warnings ?? []);
+  // A report has its own warnings and assumptions.
+  const isReport = useView((state) => state.workspace === "report");
+  useWarnings(isReport ? [] : ((report ?? forecast)?.warnings ?? []));
   const largeRun = isDone ? undefined : forecast?.largeRun;
   return largeRun !== undefined && <LargeRunNotice text={largeRun} />;
 }
@@ -42,18 +47,23 @@ function useForecast(): RunForecast | undefined {
   return forecast;
 }
 
-/** Shows a notice until the warnings change or the user closes it. */
+/** Shows a notice until the warnings change or the user closes it. Where space is short, it starts as one sentence. */
 function useWarnings(warnings: readonly string[]): void {
   const lines = warnings.join("\0").replaceAll("`", "");
+  const isProjector = useTheme((state) => state.isProjector);
+  const isCompact = useIsPhone() || isProjector;
   useEffect(() => {
     if (lines === "") return undefined;
     const all = lines.split("\0");
-    const show = (count: number): void => {
-      const text = `Warning: ${all.slice(0, count).join(" ")}`;
-      const action = { label: `Show all ${all.length}`, run: () => show(Infinity) };
-      notify({ subject: "warnings", text, ...(all.length > count ? { action } : {}) });
+    const whole = all.join(" ");
+    const show = (text: string): void => {
+      const action = {
+        label: all.length > 1 ? `Show all ${all.length}` : "Show more",
+        run: () => show(whole),
+      };
+      notify({ subject: "warnings", text: `Warning: ${text}`, ...(text === whole ? {} : { action }) });
     };
-    show(MAX_SHOWN);
+    show(isCompact ? all[0]!.split(/(?<=\.) (?=[A-Z])/, 1)[0]! : all.slice(0, MAX_SHOWN).join(" "));
     return () => dismiss("warnings");
-  }, [lines]);
+  }, [lines, isCompact]);
 }
