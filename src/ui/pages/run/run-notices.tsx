@@ -19,9 +19,11 @@ export function RunNotices(): ReactNode {
   const report = useRun((state) => state.report);
   const isDone = useRun((state) => state.done);
   const forecast = useForecast();
-  // A report has its own warnings and assumptions.
+  // A report lists the assumed settings itself.
   const isReport = useView((state) => state.workspace === "report");
-  useWarnings(isReport ? [] : ((report ?? forecast)?.warnings ?? []));
+  const assumed = useRun((state) => (isReport ? state.info?.assumedSettings : undefined)) ?? [];
+  const warnings = (report ?? forecast)?.warnings ?? [];
+  useWarnings(warnings.filter((text) => !assumed.some(({ setting }) => text.includes(`\`${setting}\``))));
   const largeRun = isDone ? undefined : forecast?.largeRun;
   return largeRun !== undefined && <LargeRunNotice text={largeRun} />;
 }
