@@ -100,7 +100,7 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
             {runs.length < lessons.length && `Drawing figure ${runs.length + 1} of ${lessons.length}…`}
           </output>
         </p>
-        {title !== undefined && <p className="read strong">{title}</p>}
+        {title !== undefined && <h2 className="read strong">{title}</h2>}
         {runs.map((run, index) => {
           const lesson = lessons[index]!;
           if (lesson.pointer) return <PointerSheet key={uniqueKey(lesson.name)} {...lesson.pointer} />;
