@@ -79,7 +79,7 @@ browserTest("the handout link of a new course opens in another browser", async (
 /** Returns a link such as Share creates on the Report tab of a user's own scenario. */
 function reportLink(): Promise<string> {
   const text =
-    "lightcone: 2\nservices: { api: {} }\nclients: { users: { calls: api, rate: 5/s } }\nrun: { until: 1s }";
+    "lightcone: 2\ntitle: Mine\nservices: { api: {} }\nclients: { users: { calls: api, rate: 5/s } }\nrun: { until: 1s }";
   const run = { lightcone: "run", version: 1, engine: ENGINE, set: [], branches: [], shown: 0 } as const;
   const view = { ...DEFAULT_SAVED_VIEW, workspace: "report", report: "design" } as const;
   const position = { timeUs: 0, selection: { kind: "none" }, view } as const;

@@ -55,6 +55,7 @@ browserTest("a study in a course links to the next step", async ({ openPage }) =
 
 browserTest("a scenario without a study offers a starter section that runs", async ({ openPage }) => {
   const text = `lightcone: 2
+title: No study
 services: { api: { concurrency: 1, serviceTime: exponential(20ms) } }
 clients: { users: { calls: api, rate: 10/s } }
 run: { until: 2s }
