@@ -61,7 +61,7 @@ function StudyStarter({ scenario: { paths } }: { readonly scenario: SweepScenari
   question: Which design is best?
   candidates:
     as-is: {}
-    ${service === undefined ? "# changed: { PATH: VALUE }" : `three-replicas: { ${service}.replicas: 3 }`}
+    ${service === undefined ? "# changed: { PATH: VALUE }" : `three-replicas:\n      ${service}.replicas: 3`}
   require: metric(availability) > 99%
   minimize: latency p99
 `;
