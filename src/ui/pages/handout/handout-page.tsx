@@ -67,7 +67,7 @@ interface StepPointer {
   readonly hash: string;
 }
 
-/** A longer URL is not printed, because nobody would type it. */
+/** A longer URL is not printed, because it is too long to type. */
 const MAX_PRINTED_HASH_LENGTH = 100;
 
 const NONE: readonly Lesson[] = [];
