@@ -288,6 +288,19 @@ run: { until: 10s }`,
 });
 
 describe("slo", () => {
+  it("names the group that the incident affects, if it is not the first one", async () => {
+    const text = await textOf(
+      "slo",
+      `services: { api: { serviceTime: 1ms, errorRate: 5% }, other: { serviceTime: 1ms } }
+clients:
+  u: { calls: api, rate: 20/s, slo: 99%, policy: { timeout: 1s } }
+  v: { calls: other, rate: 20/s, slo: 99%, policy: { timeout: 1s } }
+faults: [{ at: 2s, crash: other, for: 3s }]
+run: { until: 15s }`,
+    );
+    expect(text).toMatch(/u \(SLO.* misses its objective.* of the monthly error budget of v\./);
+  });
+
   const outage = (
     until: string,
     repair: string,
@@ -444,6 +457,18 @@ describe("normal operation in an SLO report", () => {
 });
 
 describe("runbook", () => {
+  it("does not take the rate after the clients stop for the normal one", async () => {
+    const text = await textOf(
+      "runbook",
+      `services: { api: { serviceTime: 5ms } }
+clients: { u: { calls: api, rate: 20/s, until: 10s, policy: { timeout: 1s } } }
+faults: [{ at: 9s, crash: api }]
+run: { until: 15s }`,
+    );
+    const normal = /Rate of completed calls from u to api \| ([\d.]+)\/s/.exec(text);
+    expect(Number(normal![1])).toBeGreaterThan(10);
+  });
+
   it("does not call a failure harmless if it does harm with another seed", async () => {
     // With seed 3, no write goes through the replica whose clock is ahead.
     const text = await textOf(

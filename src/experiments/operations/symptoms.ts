@@ -97,13 +97,19 @@ export function findSymptoms(
   const measure = (one: Scenario, own: string) => runToEnd(one, own).result({ omitsRecovery: true }).metrics;
   const observed = measure(broken!.value, seed);
   const controls = Array.from(new Set([seed, ...NORMAL_SEEDS]), (own) => measure(healthy!.value, own));
+  // After the clients have stopped, no rate is normal.
+  const loadEndUs = clientGroupsOf(scenario.document).reduce(
+    (us, { workload }) => Math.max(us, (workload as { until?: number }).until ?? Infinity),
+    0,
+  );
   const symptoms = signals.flatMap(({ limits, ...signal }, index) => {
     const rows = texts[index]!.map((text) => controls.flatMap((metrics) => metrics[text] ?? []));
     const abnormal = windows.flatMap(({ fromUs, toUs }, at) => {
       const value = observed[texts[index]![at]!] ?? undefined;
       // Rates follow the load. The other metrics have too few values in a short window, so its neighbors count too.
       const usual = signal.unit === "per s" ? rows[at]! : rows.slice(Math.max(0, at - 2), at + 3).flat();
-      if (value === undefined || usual.length === 0) return [];
+      if (value === undefined || usual.length === 0 || (signal.unit === "per s" && toUs > loadEndUs))
+        return [];
       const [low, high] = limits(Math.min(...usual), Math.max(...usual), (toUs - fromUs) / 1e6);
       return value < low || value > high
         ? { toUs, value, normal: mean(rows[at]!.length > 0 ? rows[at]! : usual), isRise: value > high }

@@ -6,6 +6,7 @@ import {
   err,
   formatDuration,
   formatList,
+  isDeepEqual,
   isRecord,
   ok,
   parseDuration,
@@ -18,7 +19,7 @@ import { valueAtPath } from "../../scenario/index.ts";
 import { UNLIMITED, type ImportedService, type Model } from "./model.ts";
 import type { PolicyBounds } from "./policies.ts";
 import { listOf } from "./span-formats.ts";
-import { findingOf, measured, sectionOf, type Finding, type Findings } from "./setting.ts";
+import { findingOf, measured, sectionOf, valueOf, type Finding, type Findings } from "./setting.ts";
 
 export interface Manifest {
   readonly kind: string;
@@ -377,9 +378,14 @@ class ManifestMerger {
     const destinations = listOf(route["route"]);
     if (destinations.length > 1)
       this.#ignore("the traces give the share of each destination", manifest, "the weights");
-    const policy = policyOfRoute(route, `VirtualService ${manifest.name}`, (part) =>
+    const stated = policyOfRoute(route, `VirtualService ${manifest.name}`, (part) =>
       this.#ignore("their values are invalid or not simulated", manifest, part),
     );
+    const rival = routes
+      .slice(0, routes.indexOf(route))
+      .map((one) => policyOfRoute(one, "", () => undefined))
+      .find((one) => !isDeepEqual(valueOf(one), valueOf(stated)));
+    const policy = rival === undefined ? stated : withRival(stated, rival);
     if (policy.size === 0) return this.#ignore("their routes have no timeout or retries", manifest);
     const services = new Set(
       destinations.map(({ destination }) => this.#serviceNamed(textOf(asRecord(destination)["host"]))),
@@ -437,9 +443,29 @@ class ManifestMerger {
     }
     const [timeout, deadline] = [findingOf(policy, "timeout"), findingOf(policy, "deadline")];
     if (deadline !== undefined && timeout?.basis === "assumed" && bounds.maxTimeoutUs === Infinity)
-      policy.set("timeout", withOwnPolicy("timeout", { ...timeout, value: deadline.value }, timeout));
+      policy.set(
+        "timeout",
+        withOwnPolicy("timeout", { ...timeout, value: deadline.value, alternative: undefined }, timeout),
+      );
   }
 }
+
+/** Marks a route's policy as assumed, because the calls may match an earlier route. */
+function withRival(policy: Findings, rival: Findings | undefined): Findings {
+  const detail = "from the last route; the calls may match an earlier one with other values";
+  return new Map(
+    Array.from(policy, ([key, one]): [string, Finding | Findings] => {
+      const other = rival?.get(key);
+      if (one instanceof Map) return [key, withRival(one, other as Findings | undefined)];
+      const alternative = (other as Finding | undefined)?.value ?? WITHOUT_POLICY[key];
+      const isOpen = key in WITHOUT_POLICY && alternative !== one.value;
+      return [key, { value: one.value, basis: "assumed", detail, ...(isOpen && { alternative }) }];
+    }),
+  );
+}
+
+/** The values that stand for a route without the setting. */
+const WITHOUT_POLICY: Readonly<Record<string, unknown>> = { timeout: "30s", deadline: "30s", maxAttempts: 1 };
 
 /**
  * Returns a part of a route's policy with the alternative that the caller has a policy of its own too. Its timeout
@@ -453,16 +479,16 @@ function withOwnPolicy(
   seen: Finding | undefined,
 ): Finding | Findings {
   const { alternative } = seen ?? {};
-  if (alternative === undefined) return stated;
+  const own = stated instanceof Map ? findingOf(stated, "maxAttempts")! : stated;
+  if (alternative === undefined || own.alternative !== undefined) return stated;
   if (!(stated instanceof Map)) {
     const isShorter = part === "timeout" && durationUsOf(alternative) < durationUsOf(stated.value);
     return { ...stated, alternative: isShorter ? alternative : undefined };
   }
   // If the traces show retries, the route explains them.
   if (seen!.value !== 1) return stated;
-  const attempts = findingOf(stated, "maxAttempts")!;
-  const product = (attempts.value as number) * (alternative as number);
-  return new Map([...stated, ["maxAttempts", { ...attempts, alternative: product }]]);
+  const product = (own.value as number) * (alternative as number);
+  return new Map([...stated, ["maxAttempts", { ...own, alternative: product }]]);
 }
 
 const attemptsOf = (policy: Findings): Finding | undefined =>

@@ -106,6 +106,7 @@ const CHANGED_WORK =
   "its service time or its limit changes during the recording, and the scenario has an average";
 const SHARED_WAITS = "its service time includes waits for the requests of another service";
 const BAD_REPLICA = "its errors come mostly from some replicas, and the scenario spreads them over all";
+const HIDDEN_CALLS = "the spans of some calls are missing, so their time counts as work";
 const HIDDEN_WAITS = "its service time includes the waits behind requests whose spans are missing";
 const CHANGED_CALLS = "the calls that it makes change during the recording, and the scenario has the average";
 const CHANGED_ERRORS =
@@ -530,14 +531,21 @@ class ModelBuilder {
         ] as const
       ).find(([key]) => [...changes.values()].some((one) => one[key])) ?? [];
     const found: Finding =
-      fitted.basis === "measured" && change !== undefined
+      service.mayHideCalls === true && limit.isReached
         ? {
             value: fitted.value,
             basis: "assumed",
-            detail: change,
-            alternative: Math.ceil((fitted.value as number) / 2),
+            detail: "the waits can be for a call that is missing from the traces",
+            alternative: UNLIMITED,
           }
-        : fitted;
+        : fitted.basis === "measured" && change !== undefined
+          ? {
+              value: fitted.value,
+              basis: "assumed",
+              detail: change,
+              alternative: Math.ceil((fitted.value as number) / 2),
+            }
+          : fitted;
     const isPoolSize = Array.from(this.#pools.get(service)?.values() ?? []).some(
       (pool) => pool.limit.atLeast === found.value,
     );
@@ -667,6 +675,7 @@ class ModelBuilder {
         ...(changes.get(endpoint)!.isShared ? [SHARED_WAITS] : []),
         ...(changes.get(endpoint)!.hasBadReplica ? [BAD_REPLICA] : []),
         ...(hasHiddenWaits ? [HIDDEN_WAITS] : []),
+        ...(service.mayHideCalls === true ? [HIDDEN_CALLS] : []),
         ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),

@@ -11,6 +11,8 @@ export interface Service {
   readonly endpoints: Map<string, Endpoint>;
   /** Whether the name of an endpoint comes from a URL's path instead of a route. */
   hasPaths: boolean;
+  /** Set if its traces often have requests without a parent, which may be calls that it made. */
+  mayHideCalls?: true;
 }
 
 export interface Endpoint {
@@ -75,6 +77,8 @@ export interface CallGraph {
 const COARSE_TOLERANCE_US = 1_500;
 const FINE_TOLERANCE_US = 20;
 const NO_ROW = -1;
+/** The fraction of a service's requests whose calls can be missing without much effect on its times. */
+const MAX_HIDDEN_CALLS = 0.2;
 /** With more addresses, the databases of one kind count as the nodes of one cluster. */
 const MAX_DATABASES = 8;
 
@@ -155,6 +159,7 @@ class GraphBuilder {
   }
 
   build(): CallGraph {
+    const split = this.#splitScopes();
     const linked = this.#findParents();
     for (const row of this.#order.toReversed()) {
       if (this.#operationOf(row).kind === "consumer") this.#hasConsumers[row] = 1;
@@ -172,8 +177,11 @@ class GraphBuilder {
       for (const request of requests)
         if (request.calls.length > 0) request.calls = request.calls.toSorted((a, b) => a.sentUs - b.sentUs);
     const { skewed, batches, orphans } = this.#counts;
+    if (orphans > 0) this.#markHiddenCalls(requestRows);
     const withPaths = services.filter(({ hasPaths }) => hasPaths).map(labelOf);
     const notes = [
+      split.length > 0 &&
+        `These services occur in several namespaces or environments, so each became a service of its own: ${formatList(split)}.`,
       orphans > 0 &&
         `The traces lack the parent of ${pluralize(orphans, "request")}. If most requests of an endpoint have none, they count as load from outside.`,
       skewed > 0 &&
@@ -192,6 +200,44 @@ class GraphBuilder {
       repeats: this.#findRepeats(),
       notes,
     };
+  }
+
+  /** Adds its scope to the name of each service that has several, and returns the original names. */
+  #splitScopes(): string[] {
+    const { values } = this.#table.processes;
+    const byName = Map.groupBy(values, ({ service }) => service);
+    const split = new Set(
+      [...byName].flatMap(([name, own]) => (own.some(({ scope }) => scope !== own[0]!.scope) ? name : [])),
+    );
+    for (const [at, one] of values.entries())
+      if (split.has(one.service) && one.scope !== "")
+        values[at] = { ...one, service: `${one.service}-${one.scope}` };
+    return [...split];
+  }
+
+  /** Marks the services whose requests often outlast another service's request of the same trace that has no parent. */
+  #markHiddenCalls(requestRows: readonly number[]): void {
+    const traceOf = (row: number): number => this.#table.get(row, COLUMN.trace);
+    const durationOf = (row: number): number =>
+      this.#timeOf(row, COLUMN.endUs) - this.#timeOf(row, COLUMN.startUs);
+    const shortest = new Map<number, number>();
+    for (const row of requestRows) {
+      if (this.#parents[row] !== NO_ROW || this.#table.get(row, COLUMN.parent) === 0 || traceOf(row) === 0)
+        continue;
+      const known = shortest.get(traceOf(row));
+      if (known === undefined || durationOf(row) < durationOf(known)) shortest.set(traceOf(row), row);
+    }
+    for (const [name, rows] of Map.groupBy(requestRows, (row) => this.#serviceNameOf(row))) {
+      const longer = rows.filter((row) => {
+        const orphan = shortest.get(traceOf(row));
+        return (
+          orphan !== undefined &&
+          this.#serviceNameOf(orphan) !== name &&
+          durationOf(orphan) <= durationOf(row)
+        );
+      });
+      if (longer.length > MAX_HIDDEN_CALLS * rows.length) this.#services.get(name)!.mayHideCalls = true;
+    }
   }
 
   #findRepeats(): Map<number, Period[]> {
@@ -527,6 +573,7 @@ class GraphBuilder {
     if (addresses > 1 && !isApart)
       request.instance = this.#table.processes.indexOf(`${peer}\n${address}`, {
         service: peer,
+        scope: "",
         instance: address,
       });
     this.#call(request, row, true);

@@ -28,6 +28,8 @@ export interface RawSpan {
 
 export interface Process {
   readonly service: string;
+  /** The namespace and the environment, within which the name is unique. Empty if the trace has neither. */
+  readonly scope: string;
   /** Distinguishes the replicas of a service. Empty if the trace does not. */
   readonly instance: string;
 }
@@ -71,9 +73,16 @@ export function readProcess(record: unknown): Process | undefined {
   const values = attributesOf(attributes ?? tags);
   const service = textOf(serviceName) || values.get("service.name");
   const instance = INSTANCE_KEYS.map((key) => values.get(key) ?? "").join("");
-  return service === undefined || service === "" ? undefined : { service, instance };
+  const scope = [...new Set(SCOPE_KEYS.flatMap((key) => values.get(key) || []))].join("-");
+  return service === undefined || service === "" ? undefined : { service, scope, instance };
 }
 
+const SCOPE_KEYS = [
+  "service.namespace",
+  "k8s.namespace.name",
+  "deployment.environment.name",
+  "deployment.environment",
+];
 const INSTANCE_KEYS = [
   "service.instance.id",
   "k8s.pod.name",
@@ -179,6 +188,6 @@ function readZipkinSpan(span: Json): RawSpan {
     durationUs: numberOf(span["duration"]),
     attributes,
     error: errorIn(attributes),
-    process: service === "" ? "" : { service, instance: textOf(ipv4 ?? ipv6) },
+    process: service === "" ? "" : { service, scope: "", instance: textOf(ipv4 ?? ipv6) },
   };
 }

@@ -1,4 +1,4 @@
-/** Reads trace files into a table that keeps 64 bytes per span. */
+/** Reads trace files into a table that keeps 72 bytes per span. */
 import { addToGroup, createDigest, isRecord, mixString, pluralize } from "../../base/index.ts";
 import {
   addressOf,
@@ -40,8 +40,10 @@ export const COLUMN = {
   outcome: 6,
   /** 0 if the span does not state it. */
   samplingRate: 7,
+  /** A hash of the trace ID. It is set only for server spans and roots. */
+  trace: 8,
 } as const;
-const WIDTH = 8;
+const WIDTH = 9;
 const BLOCK_BITS = 14;
 const BLOCK_MASK = (1 << BLOCK_BITS) - 1;
 /** The process of a span whose group has not ended, or has no description of it. */
@@ -99,13 +101,19 @@ export class SpanTable {
         row,
         span.links.map(([traceId, id]) => hashOf(traceId, id)),
       );
-    if (span.parentId === "" || span.kind === "server")
+    if (span.parentId === "" || span.kind === "server") {
       this.set(row, COLUMN.samplingRate, samplingRateOf(span) ?? 0);
+      this.set(row, COLUMN.trace, hashOf(span.traceId, ""));
+    }
     return row;
   }
 
   setProcess(row: number, process: Process): void {
-    this.set(row, COLUMN.process, this.processes.indexOf(`${process.service}\n${process.instance}`, process));
+    this.set(
+      row,
+      COLUMN.process,
+      this.processes.indexOf(`${process.service}\n${process.scope}\n${process.instance}`, process),
+    );
   }
 
   #operationIndexOf(span: RawSpan): number {

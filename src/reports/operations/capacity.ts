@@ -129,7 +129,7 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
         ? compareWithEstimate(projection, saturation, bottleneck)
         : []
       : [
-          `The load at saturation is the estimated limit of ${escape(nameOf(unreached))}. The simulation does not confirm it: its runs sustain ${doc.link(formatLoad(simulated.low, simulated.low, plan), simulated.run)}. They may be too short to show a slow overload, so plan with the estimate unless longer runs sustain that load too.`,
+          `The load at saturation is the estimated limit of ${escape(nameOf(unreached))}. The simulation does not confirm it: its runs sustain ${doc.link(formatLoad(simulated.low, simulated.low, plan), simulated.run)}. They may be too short to show a slow overload, or too few of the requests may need that resource, so plan with the estimate.`,
         ]),
     ...(exceededLimit === undefined
       ? []

@@ -143,7 +143,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
   };
   return [
     "## Summary",
-    doc.cite(headline(groups[0]!, runs), run) +
+    doc.cite(headline(groups, runs), run) +
       (all.length > 1
         ? ` The tables below also cover the other client ${all.length > 2 ? "groups" : "group"}.`
         : ""),
@@ -462,7 +462,8 @@ function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, bloc
     : formatEstimate({ value: left / value, low: least! / high, high: most! / low }, count);
 }
 
-function headline(group: Group, runs: readonly SloRun[]): string {
+function headline(groups: readonly Group[], runs: readonly SloRun[]): string {
+  const group = groups[0]!;
   const { hasFaults, timesUs, failureCounts, stalled } = runs[0]!;
   const subject = `${group.slo.name} (SLO: ${formatObjective(group.slo)})`;
   const usual = group.normal.length === 0 ? undefined : attainmentOf(group.normal, group);
@@ -479,19 +480,25 @@ function headline(group: Group, runs: readonly SloRun[]): string {
     (monthly === "unknown" ? "" : ` Normal operation uses ${monthly} of its error budget each month.`) +
     (group.tooShort === undefined ? "" : ` The runs do not represent a month: ${group.tooShort}.`);
   if (!hasFaults) return opening;
-  const ending = group.isOngoing
+  const hit = groups
+    .filter(({ slo }) => slo.isConfigured === group.slo.isConfigured)
+    .reduce((most, one) => (mean(addedUseOf(one)) > mean(addedUseOf(most)) ? one : most));
+  const budget = hit === group ? "its monthly error budget" : `the monthly error budget of ${hit.slo.name}`;
+  const ending = hit.isOngoing
     ? runs[0]!.isRepeating
       ? " within the run, and repeats without end"
       : ", and is not over when the run ends"
-    : group.inconclusive === undefined
+    : hit.inconclusive === undefined
       ? ""
-      : `, and may use more later: ${group.inconclusive}`;
+      : `, and may use more later: ${hit.inconclusive}`;
   const fired = BURN_ALERTS.filter((_, at) => runs.some(({ alerts }) => alerts[at]!.hasFired)).map(
     ({ name }) => name,
   );
   const alerts =
-    fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
-  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}${stalled === undefined || !group.isExposed ? "" : ` The incident can be worse: ${stalled}.`}`;
+    fired.length === 0
+      ? "No alert fires during the run."
+      : `Alerts that fire${groups.length > 1 ? " for some group" : ""}: ${formatList(fired)}.`;
+  return `${opening} The simulated incident uses ${formatUse(hit)} of ${budget}${ending}. ${alerts}${stalled === undefined || !hit.isExposed ? "" : ` The incident can be worse: ${stalled}.`}`;
 }
 
 /** Says whether an alert fires without the faults. Its windows are longer than a run, so the burn rate also counts. */

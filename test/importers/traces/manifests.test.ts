@@ -204,6 +204,18 @@ describe("a VirtualService", () => {
     expect(notes).toContain("the routes with `match` of VirtualService reviews");
   });
 
+  it("assumes the values of a fallback route if an earlier route has others", async () => {
+    const first = `{ match: [{ uri: { prefix: /item } }], timeout: 10s, retries: { attempts: 0 }, ${TO_REVIEWS} }`;
+    const { at } = await imported([
+      CALM,
+      routes(`${first}, { timeout: 1s, retries: { attempts: 5 }, ${TO_REVIEWS} }`),
+    ]);
+    expect(at("assumptions")).toMatchObject({
+      [`${POLICY}.deadline`]: { value: "1s", alternative: "10s" },
+      [`${POLICY}.retry.maxAttempts`]: { value: 6, alternative: 1 },
+    });
+  });
+
   it("uses a route whose prefix matches every request, and not the one after it", async () => {
     const first = `{ match: [{ uri: { prefix: / } }], timeout: 1m30s, ${TO_REVIEWS} }`;
     const { at, notes } = await imported([CALM, routes(`${first}, { timeout: 1s, ${TO_REVIEWS} }`)]);

@@ -1104,3 +1104,30 @@ it("does not count the delay before a background call as the work of its request
   );
   expect(JSON.stringify(at("services.web.endpoints.home"))).toMatch(/"serviceTime":"2ms"/);
 });
+
+it("does not give a caller the limit of its callee if the client spans are missing", async () => {
+  const limited = slots(4);
+  const { text } = await importedSpans(
+    traces(2_000, 32, (t, _, random) => {
+      const work = 50 + 100 * random();
+      const to = limited(t + 1, work) + work;
+      const children = [{ service: "db", name: "get", from: t + 1, to, parent: "lost" }];
+      return { service: "web", name: "home", from: t, to: to + 1, children };
+    }),
+  );
+  expect(text).toMatch(/web:\n +concurrency: \d+ # assumed/);
+  expect(text).toMatch(/db:\n +concurrency: 4 # measured/);
+});
+
+it("keeps the services of different namespaces apart", async () => {
+  const [books, toys] = ["books", "toys"].map((name) =>
+    toOtlp(traces(100, 10, (t) => ({ service: "web", name: "home", from: t, to: t + 5, instance: name })))
+      .replaceAll('"traceId":"t', `"traceId":"${name}`)
+      .replaceAll(
+        '{"key":"service.name"',
+        `{"key":"service.namespace","value":{"stringValue":"${name}"}},$&`,
+      ),
+  );
+  const { at } = await imported([books!, toys!]);
+  expect(Object.keys(at("services") as object)).toEqual(["web-books", "web-toys"]);
+});
