@@ -465,8 +465,8 @@ clients: { u: { calls: api, rate: 20/s, until: 10s, policy: { timeout: 1s } } }
 faults: [{ at: 9s, crash: api }]
 run: { until: 15s }`,
     );
-    const normal = /Rate of completed calls from u to api \| ([\d.]+)\/s/.exec(text);
-    expect(Number(normal![1])).toBeGreaterThan(10);
+    expect(text).toContain("| Error rate of calls from u to api | 0% | 100% |");
+    expect(text).not.toContain("Rate of completed calls");
   });
 
   it("does not call a failure harmless if it does harm with another seed", async () => {
