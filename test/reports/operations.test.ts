@@ -288,6 +288,17 @@ run: { until: 10s }`,
 });
 
 describe("slo", () => {
+  it("does not rule out an alert if too few requests show no error", async () => {
+    // The true burn rate is 2, which fires the 3d alert.
+    const text = await textOf(
+      "slo",
+      `services: { api: { serviceTime: 1ms, errorRate: 0.2% } }
+clients: { u: { calls: api, rate: 1/s, slo: 99.9%, policy: { timeout: 1s } } }
+run: { until: 10s }`,
+    );
+    expect(text).toMatch(/\| 3d \|[^|]+\| May fire \|/);
+  });
+
   it("names the group that the incident affects, if it is not the first one", async () => {
     const text = await textOf(
       "slo",

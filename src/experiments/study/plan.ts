@@ -19,6 +19,7 @@ import {
   defaultAt,
   findParam,
   findSettingConflicts,
+  formatFlowYaml,
   formatPath,
   locatePath,
   migrateSetting,
@@ -49,6 +50,8 @@ export interface StudyPlan {
   /** The name of the chosen candidate, if it is among `candidates`. */
   readonly decision?: string | undefined;
   readonly seeds: number;
+  /** The scenario's `prices`, as flow YAML. */
+  readonly prices?: string | undefined;
   readonly candidates: readonly StudyCandidate[];
   readonly scenarios: readonly QualityScenario[];
   /** The configurations, by candidate and then by quality scenario. */
@@ -199,6 +202,7 @@ class Planner {
       question,
       decision: names.find((name) => name === decision),
       seeds,
+      prices: this.#base.document.prices && formatFlowYaml(valueAtPath(this.#base.written, ["prices"])),
       candidates: names.map((name) => ({
         name,
         description: this.#study.candidates[name]!.description,

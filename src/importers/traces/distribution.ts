@@ -129,15 +129,42 @@ function gapsOf(sorted: readonly number[], meanUs: number): Point[] {
   return points;
 }
 
+/** A straight line between two percentiles may change the mean by at most this fraction. */
+const MAX_BEND = 0.015;
+
+/** Returns the percentiles that the samples between two others need, such as the start of a slow mode (Ramer 1972). */
+function bendsOf(sorted: readonly number[], from: Point, to: Point, meanUs: number): Point[] {
+  const [first, last] = [from, to].map(([rank]) => Math.round((rank / 100) * sorted.length)) as [
+    number,
+    number,
+  ];
+  let [totalUs, worstUs, worst] = [0, 0, first];
+  for (let at = first; at < last; at++) {
+    const errorUs = Math.abs(
+      from[1] + ((to[1] - from[1]) * (at + 0.5 - first)) / (last - first) - sorted[at]!,
+    );
+    totalUs += errorUs;
+    if (errorUs > worstUs) [worstUs, worst] = [errorUs, at];
+  }
+  const rank = Number(((100 * (worst + 0.5)) / sorted.length).toFixed(2));
+  const isStraight = last - first < 2 * MIN_MODE || totalUs <= MAX_BEND * meanUs * sorted.length;
+  if (isStraight || rank <= from[0] || rank >= to[0]) return [];
+  const bend: Point = [rank, sorted[worst]!];
+  return [...bendsOf(sorted, from, bend, meanUs), bend, ...bendsOf(sorted, bend, to, meanUs)];
+}
+
 function formatPercentiles(sorted: readonly number[], meanUs: number): string {
   const gaps = gapsOf(sorted, meanUs);
-  const known = PERCENTILES.filter(
+  const fixed = PERCENTILES.filter(
     (rank) => rank === 100 || (100 - rank) * sorted.length >= 500 || rank % 50 === 0,
   )
     .filter((rank) => rank === 100 || gaps.every(([other]) => Math.abs(rank - other) > GAP_RANKS))
     .map((rank): Point => [rank, percentile(sorted, rank / 100)])
     .concat(gaps)
     .sort(([a], [b]) => a - b);
+  const known = fixed.flatMap((point, at) =>
+    at === 0 || point[0] === 100 ? [point] : [...bendsOf(sorted, fixed[at - 1]!, point, meanUs), point],
+  );
   const ranks = known.map(([rank]) => rank);
   const values = known.map(([, us]) => us).sort((a, b) => a - b);
   // One outlier would stretch the whole last segment, so its end is set to give that segment its measured mean.

@@ -874,7 +874,10 @@ class ModelBuilder {
         p50Us: percentile(times, 0.5),
         p99Us: isCensored ? undefined : percentile(times, 0.99),
         errorRate: 1 - sum(succeeded.map(weightOf)) / sum(requests.map(weightOf)),
-        goodput: recorded.length > 0 ? this.#loadScale * this.#load.throughputOf(succeeded) : 0,
+        goodput:
+          recorded.length > 0
+            ? this.#loadScale * this.#load.throughputOf(succeeded.filter(({ endUs }) => endUs <= toUs))
+            : 0,
       },
     ];
   }

@@ -48,8 +48,10 @@ function findStalls(requests: Request[]): { requests: Request[]; stallUs: number
     stallsUs[at] = requests[at]!.endUs - Math.max(earliestUs, requests[at - 1]?.endUs ?? -Infinity);
   }
   const limitUs = Math.max(MIN_PAUSE_US, MIN_PAUSE_RATIO * percentile(stallsUs.toSorted(), 0.99));
+  // After the last arrival, only slow requests remain, so long gaps between their ends are normal.
+  const lastArrivalUs = requests.reduce((us, one) => Math.max(us, arrivalOf(one)), -Infinity);
   return requests.flatMap(({ endUs }, at) =>
-    stallsUs[at]! > limitUs
+    stallsUs[at]! > limitUs && endUs - stallsUs[at]! <= lastArrivalUs
       ? { requests: requests.slice(at).filter((one) => arrivalOf(one) < endUs), stallUs: stallsUs[at]! }
       : [],
   );

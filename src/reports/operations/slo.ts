@@ -506,11 +506,15 @@ function describeNormalAlert(normal: readonly SloRun[], groups: readonly Group[]
   const { burnRate } = BURN_ALERTS[at]!;
   const rates = groups
     .filter((group) => group.normal.length > 0)
-    .map((group) => ({ ...meanOf(group.normal.map(burnRateOf)), isSteady: group.tooShort === undefined }));
-  if (rates.some(({ low = 0, isSteady }) => isSteady && low > burnRate)) return "Fires continuously";
+    .map(({ normal: own, slo, tooShort }) => {
+      const { low = 0, high = 1 } = attainmentOf(own).estimate;
+      const isSteady = tooShort === undefined && own.some(({ good, bad }) => good + bad > 0);
+      return { low: (1 - high) / (1 - slo.target), high: (1 - low) / (1 - slo.target), isSteady };
+    });
+  if (rates.some(({ low, isSteady }) => isSteady && low > burnRate)) return "Fires continuously";
   const fired = normal.filter(({ alerts }) => alerts[at]!.hasFired).length;
   if (fired > 0) return `Fires in ${fired} of ${normal.length} runs`;
-  if (rates.some(({ high = 0 }) => high > burnRate)) return "May fire";
+  if (rates.some(({ high }) => high > burnRate)) return "May fire";
   return rates.every(({ isSteady }) => isSteady) ? "Not expected to fire" : "Unknown";
 }
 

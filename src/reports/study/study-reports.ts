@@ -130,8 +130,13 @@ function limitsSection({ assumedSettings }: ReportContext, { notes }: StudyFindi
   return section("Limits of this study", list(notes.filter((note) => !repeated.includes(note)).map(prose)));
 }
 
+/** A longer value, such as all of `services`, is shortened. */
+const MAX_SETTING = 300;
+
 function describeCandidate({ description, set }: CandidateResult): string {
-  const settings = set.map(([name, value]) => formatSettingLabel(name, shorten(value)));
+  const settings = set.map(([name, value]) =>
+    formatSettingLabel(name, value.length > MAX_SETTING ? shorten(value) : value),
+  );
   return (
     description ?? (set.length === 0 ? "The scenario as it is written." : `${formatList(settings, "; ")}.`)
   );
@@ -144,6 +149,7 @@ function evidence(doc: ReportDocument, result: StudyResult, findings: StudyFindi
     "### Results",
     ...(figure === undefined ? [] : doc.svgFigure(figure.svg, figure.title, escape(figure.caption))),
     `${describeMethod(result)} Each value links to its worst run.`,
+    ...(result.plan.prices === undefined ? [] : [`Prices: ${escape(result.plan.prices)}.`]),
     ...result.plan.scenarios.flatMap((scenario, index) => [
       `**${escape(scenario.name)}.** ${escape(describeScenario(scenario))}`,
       ...matrixTable(doc, result, index),

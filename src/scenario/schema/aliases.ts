@@ -125,6 +125,15 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   set: ["write"],
   put: ["write"],
   produce: ["write"],
+  publish: ["call"],
+  fall: ["unhealthyThreshold"],
+  rise: ["healthyThreshold"],
+  leastconn: ["least-connections"],
+  // Terms for studies and prices.
+  stimulus: ["faults"],
+  options: ["candidates"],
+  instancehour: ["replicaHour"],
+  crossazgb: ["crossZoneGB"],
   // Terms for network settings, fault kinds and durations.
   delay: ["latency", "slow-link"],
   lag: ["latency", "consumer-lag max"],

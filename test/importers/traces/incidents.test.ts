@@ -409,7 +409,8 @@ it.each([
       traces(1_200, 10, (from, _, random) => {
         const calls: Span[] = [];
         let [t, isOk] = [from, true];
-        for (let item = 0; item < 3 && (isOk || mode === "continues"); item++) {
+        for (let item = 0; item < 3; item++) {
+          if (!isOk && mode === "stops") break;
           isOk = false;
           for (let attempt = 0; attempt < attempts && !isOk; attempt++) {
             t += attempt > 0 ? backoffMs : 0;

@@ -1131,3 +1131,21 @@ it("keeps the services of different namespaces apart", async () => {
   const { at } = await imported([books!, toys!]);
   expect(Object.keys(at("services") as object)).toEqual(["web-books", "web-toys"]);
 });
+
+it("fits a rare slow mode that overlaps the others without a gap", async () => {
+  const works: number[] = [];
+  const { text, notes } = await importedSpans(
+    traces(5_000, 50, (t, _, random) => {
+      works.push(random() < 0.02 ? -1_000 * Math.log(random()) : 20 + 20 * random());
+      return { service: "web", name: "home", from: t, to: t + works.at(-1)! };
+    }),
+  );
+  const scenario = open(text, [["metrics", "[latency p50, latency p95]"]]);
+  const run = createRun(scenario);
+  while (run.advance() === "running");
+  const { metrics } = run.result();
+  works.sort((a, b) => a - b);
+  expect(metrics["latency p50"]! / works[2_500]!).toBeCloseTo(1, 1);
+  expect(metrics["latency p95"]! / works[4_750]!).toBeCloseTo(1, 1);
+  expect(notes).not.toContain("pause");
+});
