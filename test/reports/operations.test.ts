@@ -468,6 +468,26 @@ describe("normal operation in an SLO report", () => {
 });
 
 describe("runbook", () => {
+  it.each([
+    [
+      "program: single-node, nodes: 1",
+      "{ at: 2s, disk-lose-writes: db, for: 5s }, { at: 6s, crash: db, for: 10ms }",
+      "{ timeout: 1s, retry: { maxAttempts: 3 } }",
+      /service resumes, but lost or inconsistent data is not repaired/,
+    ],
+    ["serviceTime: 10ms", "{ at: 5s, crash: db, for: 5s }", "{}", /However, \d+ requests never completed/],
+  ])("says what remains after { %s } has recovered", async (system, faults, policy, expected) => {
+    const text = await textOf(
+      "runbook",
+      `services: { db: { ${system} } }
+clients: { u: { calls: db, rate: 5/s, keys: 20, mix: { read: 1, write: 1 }, policy: ${policy} } }
+faults: [${faults}]
+run: { until: 20s }`,
+    );
+    expect(text).toMatch(expected);
+    expect(text).not.toContain("it recovers on its own");
+  });
+
   it("does not take the rate after the clients stop for the normal one", async () => {
     const text = await textOf(
       "runbook",

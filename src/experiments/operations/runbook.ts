@@ -63,6 +63,8 @@ export interface FailureStudy extends IsolatedFailure {
   readonly harms: readonly Harm[];
   /** If there are none, another seed with which there are some. */
   readonly harmfulSeed: string | undefined;
+  /** The number of late requests that the failure leaves without a response at the end of the run. */
+  readonly stuck: number;
   /** The significant harms of the normal run. */
   readonly normalHarms: readonly Harm[];
   readonly symptoms: readonly Symptom[];
@@ -234,9 +236,9 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     const harms = harmsOf(impact).filter(
       ({ id, value }) => value > MIN_INCREASE * (harmOf(usual, id)?.value ?? 0),
     );
-    return { harms, usual };
+    return { harms, usual, stuck: Math.max(0, impact.requests.stuck - usual.requests.stuck) };
   };
-  const { harms, usual } = compare(seed);
+  const { harms, usual, stuck } = compare(seed);
   const disturbances = disturbancesOf(run.cluster, untilUs);
   // Scripted requests are not a disturbance, and a curve can change the load too slowly to be one.
   const onsetUs =
@@ -263,6 +265,7 @@ function studyFailure(source: SweepSource, failure: IsolatedFailure, seed: strin
     requests: operations.invoke,
     stalled: describeStalledClients(failing.value),
     harms,
+    stuck,
     harmfulSeed:
       harms.length > 0 || exceededLimit !== undefined
         ? undefined
@@ -418,12 +421,19 @@ function repairs(
   const entries = new Set(
     enabledFaults(scenario).flatMap((one) => (one.atUs < atUs ? (one.entry ?? []) : [])),
   );
+  const down = enabledFaults(scenario).flatMap(({ entry, atUs: fromUs }) => {
+    const fault = scenario.document.faults[entry ?? -1];
+    const isActive = fault && "crash" in fault && fromUs < atUs && fromUs + (fault.for ?? Infinity) > atUs;
+    return isActive ? fault.crash : [];
+  });
   const undoing = Array.from(entries, (entry) => stepOf(scenario, entry)).flatMap((fault): Action | [] => {
     const { crash, pause, deploy, reconfigure, to } = fault;
     if (crash !== undefined)
-      return action("Start the crashed nodes", "Requires that they can start", {
-        restart: isDynamic(crash) ? "all" : crash,
-      });
+      return down.length === 0
+        ? []
+        : action("Start the crashed nodes", "Requires that they can start", {
+            restart: isDynamic(crash) ? "all" : crash,
+          });
     if (pause !== undefined) return isDynamic(pause) ? [] : restart(pause);
     if (deploy !== undefined)
       return action(`Roll back ${deploy as string}`, "Deploy v1", { deploy, version: "v1" });
@@ -442,11 +452,6 @@ function repairs(
     );
   });
   const congested = systems.filter(({ name = UNNAMED.replica }) => diagnosis?.path.includes(name));
-  const down = enabledFaults(scenario).flatMap(({ entry, atUs: fromUs }) => {
-    const fault = scenario.document.faults[entry ?? -1];
-    const isActive = fault && "crash" in fault && fromUs < atUs && fromUs + (fault.for ?? Infinity) > atUs;
-    return isActive ? fault.crash : [];
-  });
   const mayBeDown = (system: (typeof systems)[number]): boolean =>
     down.some((target) => {
       const [name] = target.split(".");

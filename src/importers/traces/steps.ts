@@ -181,6 +181,7 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
 
 /** If callers abandon a larger fraction of the requests, the longest service times are a guess. */
 const MAX_CENSORED = 0.05;
+const MIN_QUEUED = 100;
 const CENSORED = "timeouts hide the longest service times";
 
 function leafSteps(
@@ -191,11 +192,17 @@ function leafSteps(
   const [good, bad] = [false, true].map((hasFailed) =>
     finished.filter((one) => one.hasFailed === hasFailed).map(workOf),
   ) as [number[], number[]];
+  // A quick failure is taken not to have queued. If others did, its time includes an unknown wait.
+  const queued = finished.filter(({ hasFailed, queuedUs }) => hasFailed && queuedUs > 0).map(workOf);
   const difference = Math.abs(mean(good) - mean(bad));
   const error = Math.sqrt(sum([good, bad].map((times) => pow(standardDeviation(times), 2) / times.length)));
   if (good.length >= 5 && bad.length >= 5 && difference > 0.25 * mean(good) && difference > 4 * error)
     return [
-      { probability: errorRate, serviceTime: fitDistribution(bad), errorRate: "100%" },
+      {
+        probability: errorRate,
+        serviceTime: fitDistribution(queued.length >= MIN_QUEUED ? queued : bad),
+        errorRate: "100%",
+      },
       { serviceTime: fitDistribution(good, censoredUs) },
     ];
   return [

@@ -83,7 +83,8 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
   const unreached = plan.hasClosedLoop
     ? undefined
     : plan.resources.find(
-        ({ limit, isMeasured }) => !isMeasured && TOLERANCE * (limit?.[1] ?? Infinity) < simulated.low,
+        ({ limit: [, limit] = [0, Infinity], isMeasured }) =>
+          !isMeasured && limit < simulated.low && TOLERANCE * limit < (simulated.low + simulated.high) / 2,
       );
   const saturation = unreached
     ? { low: unreached.limit![0], high: unreached.limit![1], run: today }

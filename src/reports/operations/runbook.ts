@@ -278,7 +278,18 @@ async function entrySection(
   ];
 }
 
-function describeRecovery({ recovery, recoveredUs, lastingSlo, onsetUs = 0, untilUs }: FailureStudy): string {
+function describeRecovery(study: FailureStudy): string {
+  const remains = study.recovery?.kind === "recovered" ? describeDamage(study) : undefined;
+  return describeVerdict(study) + (remains === undefined ? "" : ` However, ${remains}.`);
+}
+
+/** Describes the harm that remains even if the service recovers. */
+function describeDamage({ harms, stuck }: FailureStudy): string | undefined {
+  if (harms.some(({ isUnsafe }) => isUnsafe)) return "lost or inconsistent data is not repaired";
+  return stuck === 0 ? undefined : `${pluralize(stuck, "request")} never completed in the run`;
+}
+
+function describeVerdict({ recovery, recoveredUs, lastingSlo, onsetUs = 0, untilUs }: FailureStudy): string {
   if (lastingSlo !== undefined)
     return `The fault persists, and ${lastingSlo === "missed" ? "the system keeps missing its SLO" : "the run has too few requests to show that the system meets its SLO"}.`;
   if (recovery === undefined) return "The run has no verdict on recovery.";
@@ -404,7 +415,9 @@ function firstAction({ actions, study }: Entry): string {
     return study.lastingSlo !== undefined
       ? `Remove the cause; the SLO ${study.lastingSlo === "missed" ? "stays" : "may stay"} missed`
       : study.recovery?.kind === "recovered"
-        ? "None found; it recovers on its own"
+        ? describeDamage(study) === undefined
+          ? "None found; it recovers on its own"
+          : `None found; service resumes, but ${describeDamage(study)!}`
         : "None found";
   const count = best.recovered?.count ?? SEEDS;
   return (

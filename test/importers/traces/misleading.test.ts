@@ -1149,3 +1149,20 @@ it("fits a rare slow mode that overlaps the others without a gap", async () => {
   expect(metrics["latency p95"]! / works[4_750]!).toBeCloseTo(1, 1);
   expect(notes).not.toContain("pause");
 });
+
+it("removes the queueing from failures that are quick once they have a slot", async () => {
+  const limited = slots(4);
+  const { at } = await importedSpans(
+    traces(5_000, 40, (t, _, random) => {
+      const work = random() < 0.2 ? 1 : 50 + 100 * random();
+      return {
+        service: "web",
+        name: "home",
+        from: t,
+        to: limited(t, work) + work,
+        ...(work === 1 && { error: "failed" }),
+      };
+    }),
+  );
+  expect(at("services.web.endpoints.home[0]")).toMatchObject({ serviceTime: "1ms", errorRate: "100%" });
+});
