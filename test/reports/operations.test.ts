@@ -27,6 +27,18 @@ const API = "api: { concurrency: 2, serviceTime: 200ms }";
 const users = (rate: string): string => `users: { calls: api, rate: ${rate}, policy: { timeout: 1min } }`;
 
 describe("capacity", () => {
+  it("does not confirm an SLO with runs that have no requests", async () => {
+    // Every request takes twice the latency that the SLO allows.
+    const text = await textOf(
+      "capacity",
+      `services: { api: { concurrency: 1, serviceTime: 100ms } }
+clients: { users: { calls: api, rate: 1/h, policy: { timeout: 3s }, slo: { target: 99%, latency: 50ms } } }
+run: { until: 10s }`,
+    );
+    expect(text).toContain("The SLO of users");
+    expect(text).not.toMatch(/The SLO of users[^\n]*(?:at least|holds up to)/);
+  });
+
   it("brackets the capacity of an M/M/1 queue and the earlier load at which it misses its SLO", async () => {
     const text = await textOf(
       "capacity",

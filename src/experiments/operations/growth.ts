@@ -544,8 +544,11 @@ class LoadSearch {
     const served = Array.from(this.#probes.values())
       .filter((probe) => probe.factor <= saturation.low && !isSaturated(probe))
       .map((probe) => this.#sustained(probe, light));
+    // A run omits the groups that sent no request.
+    const groupCount = Math.max(1, ...Array.from(this.#probes.values(), ({ slos }) => slos.length));
     const confirmed = Array.from(this.#probes.values()).filter(
-      (probe) => probe.factor <= slo.low && missedSlos(probe, "low").length === 0,
+      (probe) =>
+        probe.factor <= slo.low && probe.slos.length === groupCount && missedSlos(probe, "low").length === 0,
     );
     const beyond = saturation.high === Infinity ? undefined : this.#run(this.#snap(1.1 * saturation.high));
     const { bottleneck } = beyond?.run.result({ diagnoses: true, acceptsOutage: true }).diagnosis ?? {};

@@ -433,14 +433,18 @@ function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
       callTimeOf(one) > (1 + TIMEOUT_SPREAD) * timeoutUs + toleranceUs;
     const later = answered.filter(isLate).length;
     // The calls that one pause delays end together. Those with a longer timeout end at unrelated times.
-    const pauses = sortedOf(
-      answered.filter((one) => one.hasClientSpan && isLate(one)).map(({ receivedUs }) => receivedUs),
-    ).filter(
-      (us, at, all) => at === 0 || us - all[at - 1]! > TIMEOUT_SPREAD * timeoutUs + toleranceUs,
-    ).length;
+    const occasionsOf = (some: readonly Request[]): number =>
+      sortedOf(
+        some.filter((one) => one.hasClientSpan && isLate(one)).map(({ receivedUs }) => receivedUs),
+      ).filter((us, at, all) => at === 0 || us - all[at - 1]! > TIMEOUT_SPREAD * timeoutUs + toleranceUs)
+        .length;
+    const pauses = occasionsOf(answered);
+    const longer = attempts.filter((one) => one.outcome === "timeout" && callTimeOf(one) > 1.25 * timeoutUs);
     // If the caller's process pauses, a response can be handled before the timer that has expired.
     const mayBeLater = (times.length >= 5 ? 0.2 * times.length : 0) + 0.001 * answered.length;
-    const isSharp = percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * firedUs + toleranceUs;
+    const isSharp =
+      percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * firedUs + toleranceUs &&
+      occasionsOf(longer) <= Math.max(MAX_PAUSES, 0.02 * times.length);
     if (isSharp && later <= mayBeLater && pauses <= MAX_PAUSES)
       return measured(formatMeasured(timeoutUs), `fired ${pluralize(times.length, "time")}`);
     const when = isSharp ? formatMeasured(timeoutUs) : "different times";

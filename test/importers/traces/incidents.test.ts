@@ -425,3 +425,16 @@ it.each([
     expect(text).toContain(`maxAttempts: ${expected}`);
   },
 );
+
+it("does not measure a timeout that was raised, even if no call succeeds between its two values", async () => {
+  const { text } = await importedSpans(
+    traces(2_400, 20, (t, index) => {
+      const to = t + (index < 2_000 ? 300 : 1_000);
+      const server = { service: "db", name: "get", from: t + 1, to: t + 2_000 };
+      return index % 20 === 0
+        ? request(t, to, [call("web", server, { to, error: "timeout" })], "failed")
+        : served(t);
+    }),
+  );
+  expect(text).toMatch(/timeout: \S+ # assumed: calls were abandoned after different times/);
+});
