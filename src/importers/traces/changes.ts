@@ -1,5 +1,5 @@
 /** Finds what changes during a recording, or with the load of another service. A scenario has only the average. */
-import { countLeading, mean, sum } from "../../base/index.ts";
+import { countLeading, mean, pow, standardDeviation, sum } from "../../base/index.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK } from "./independence.ts";
 import { endsAtTimeout, surpriseOf } from "./policies.ts";
 import { leadOf, type CallWaits } from "./queueing.ts";
@@ -19,7 +19,7 @@ export function findChanges(
   waits: CallWaits,
   toleranceUs: number,
   others: readonly Record<"startsUs" | "endsUs", Float64Array>[],
-): Record<"work" | "errors" | "calls" | "isShared" | "hasBadReplica", boolean> {
+): Record<"work" | "errors" | "calls" | "hasRegularCalls" | "isShared" | "hasBadReplica", boolean> {
   const stride = Math.ceil(requests.length / MAX_OBSERVATIONS);
   const calm = requests.filter(
     (one, at) =>
@@ -71,6 +71,7 @@ export function findChanges(
       MIN_ERROR_SURPRISE,
     ),
     calls: counts.some((one) => dependsOnLoad(one, 0)),
+    hasRegularCalls: hasRegularCalls(own),
     isShared: others.some(({ startsUs, endsUs }) =>
       dependsOnLoad(
         works.map(({ us, load: atUs }) => ({
@@ -90,6 +91,9 @@ const countBefore = (timesUs: Float64Array, atUs: number): number =>
 const PARTS = [4, 16, 64];
 /** The negative log-probability from which a part differs. It is higher for errors, because the attempts of a call often fail together. */
 const [MIN_SURPRISE, MIN_ERROR_SURPRISE] = [12, 25];
+
+/** The fewest requests in a part whose count of calls is tested for regularity. */
+const MIN_PART = 10;
 
 const hasError = ({ hasFailed, outcome }: Request): boolean => hasFailed || outcome === "error";
 
@@ -117,6 +121,40 @@ function isUneven(
     const counts = parts.map((part) => part.filter(selects).length);
     const share = sum(counts) / sum(parts.map(({ length }) => length));
     return parts.some(({ length }, at) => differs(counts[at]!, length, share, minSurprise));
+  });
+}
+
+/**
+ * For each number of parts, the variance of their counts that independent draws fall below with a probability of
+ * 0.01%, relative to the binomial variance. These are quantiles of the chi-squared distribution.
+ */
+const MIN_DISPERSION = new Map([
+  [16, 0.16],
+  [64, 0.47],
+]);
+
+/**
+ * Returns whether an optional call occurs more regularly than independent draws explain. A cache with a TTL has that
+ * effect, because it misses once per key and TTL.
+ */
+function hasRegularCalls(requests: readonly Request[]): boolean {
+  const callers = Map.groupBy(callsOf(requests), ({ endpoint }) => endpoint).values();
+  const optional = Array.from(callers, (calls) => new Set(calls.map(({ caller }) => caller))).filter(
+    ({ size }) => size < 0.9 * requests.length,
+  );
+  if (optional.length === 0) return false;
+  return inPeriods(requests).some((division) => {
+    const { length } = division[0]!;
+    const parts = division.filter((part) => part.length === length);
+    return optional.some((calling) => {
+      const counts = parts.map((part) => part.filter((one) => calling.has(one)).length);
+      const binomial = mean(counts) * (1 - mean(counts) / length);
+      return (
+        length >= MIN_PART &&
+        binomial >= 1 &&
+        pow(standardDeviation(counts), 2) < (MIN_DISPERSION.get(division.length) ?? 0) * binomial
+      );
+    });
   });
 }
 

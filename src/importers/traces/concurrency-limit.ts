@@ -47,11 +47,11 @@ export interface Limit {
   readonly waitsUs: readonly Float64Array[] | undefined;
   /** Set if the waits fit best when a slot is released this long after the end of a visit. It is negative if before. */
   readonly releaseOffsetUs?: number;
-  /** Set if another limit fits as well with an offset of the release. */
+  /** Another limit that fits equally well if slots are released at a different time. */
   readonly rival?: number;
   /** Set if the replicas have different limits. `atLeast` is then the lowest, and the highest is at least this. */
   readonly highest?: number;
-  /** The classes that visits in flight delay much less than they do another class. */
+  /** The classes whose latency depends much less on concurrency than that of another class. */
   readonly unaffected?: ReadonlySet<unknown>;
 }
 
@@ -296,6 +296,8 @@ export function findLimit(replicas: readonly Visits[], toleranceUs: number, isCo
 
 /** A limit that needs an offset is a rival unless its `residual` is higher by this much, or two standard errors. */
 const RIVAL_MARGIN = 4;
+/** The offset is a mean, so it can exceed the work of this fraction of the visits. */
+const MAX_RELEASED_UNUSED = 0.25;
 /** The most visits to which offsets are fitted. */
 const MAX_OFFSET_VISITS = 10_000;
 
@@ -326,6 +328,7 @@ function withReleaseOffset(
     const waitsUs = replicas.map(waitsOf);
     if (
       explainsDelays(whole) &&
+      releasedUnusedOf(replicas, waitsUs, offsetUs) <= MAX_RELEASED_UNUSED &&
       whole.residual < plain.residual &&
       !hasHiddenWaits(replicas, waitsUs, toleranceUs)
     )
@@ -351,6 +354,19 @@ function withReleaseOffset(
   return rival === undefined || (!plain.isExact && rival > plain.atLeast)
     ? plain
     : { ...plain, isExact: false, rival };
+}
+
+/** Returns the fraction of the visits that an offset makes release their slot before they get it. */
+function releasedUnusedOf(
+  replicas: readonly Visits[],
+  waitsUs: readonly Float64Array[],
+  offsetUs: number,
+): number {
+  const counts = replicas.map(
+    ({ arrivalsUs, endsUs }, replica) =>
+      endsUs.filter((endUs, at) => endUs + offsetUs < arrivalsUs[at]! + waitsUs[replica]![at]!).length,
+  );
+  return sum(counts) / countOf(replicas);
 }
 
 interface OffsetFit {

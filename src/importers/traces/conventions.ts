@@ -37,15 +37,15 @@ export function outcomeOf({ attributes, error, kind }: RawSpan): Outcome {
   const isCaller = kind === "client" || kind === "producer";
   // Envoy responds with 504 if its own timeout fires, and sets this flag.
   if (isCaller && /\bUT\b/.test(attributes.get("response_flags") ?? "")) return "timeout";
-  // Other 4xx responses are answers about the request, and not failures of the service.
-  if (status > 0)
+  const rpcStatus = firstOf(attributes, "rpc.response.status_code", "rpc.grpc.status_code") ?? "";
+  // Other 4xx responses are answers about the request, and not failures of the service. A failed gRPC call has status 200.
+  if (status > 0 && (status !== 200 || rpcStatus === ""))
     return status >= 500 || status === 408 || status === 429 || (status < 400 && error !== undefined)
       ? "error"
       : "ok";
-  const rpcStatus = firstOf(attributes, "rpc.response.status_code", "rpc.grpc.status_code") ?? "";
   if (GRPC_REQUEST_ERROR.test(rpcStatus)) return "ok";
   if (error === undefined && type === undefined)
-    return isCaller && methodOf(attributes) !== undefined ? "unanswered" : "ok";
+    return isCaller && status === 0 && methodOf(attributes) !== undefined ? "unanswered" : "ok";
   const isTimeout =
     type === DOM_TIMEOUT_CODE || GRPC_DEADLINE_EXCEEDED.test(rpcStatus) || TIMEOUT.test(`${type} ${error}`);
   return isCaller && isTimeout ? "timeout" : "error";

@@ -9,6 +9,7 @@ import {
   percentile,
   standardDeviation,
   sum,
+  GOLDEN_FRACTION,
 } from "../../base/index.ts";
 
 /** Formats a duration with three significant digits. */
@@ -76,7 +77,6 @@ function sigmaOf(sorted: readonly number[]): number {
 const TAIL = 0.75;
 /** Above this quantile, too few samples exceed a lower bound to draw from. */
 const LAST_KNOWN = 0.98;
-const GOLDEN_RATIO = 0.618033988749895;
 
 /**
  * Replaces each lower bound with a value above it: one of the other durations, as in the Kaplan-Meier estimator, or
@@ -87,7 +87,7 @@ function withTail(sorted: number[], censoredUs: readonly number[]): number[] {
   const [fromUs, knownUs] = [percentile(sorted, TAIL), percentile(sorted, LAST_KNOWN)];
   const exposureUs = sum([...sorted, ...censoredUs].map((us) => Math.max(0, us - fromUs)));
   const scaleUs = exposureUs / Math.max(1, (1 - TAIL) * sorted.length);
-  const rankOf = (index: number): number => (0.5 + index * GOLDEN_RATIO) % 1;
+  const rankOf = (index: number): number => (0.5 + index * GOLDEN_FRACTION) % 1;
   const tail = censoredUs
     .filter((us) => us >= knownUs)
     .map((us, index) => us - scaleUs * ln(1 - rankOf(index)));

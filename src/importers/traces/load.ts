@@ -25,6 +25,8 @@ export interface Load {
   readonly isEvenlySpaced: boolean;
   /** Whether the number of requests in flight stays in a narrow range. A queue of independent arrivals drains or grows. */
   readonly isBounded: boolean;
+  /** Set if the backlog grows throughout the recording, to the times from its start to its last arrival and last response. */
+  readonly overload: { readonly arrivalsUs: number; readonly responsesUs: number } | undefined;
   /** The number of requests that one traced request stands for, by the sampling rate of its trace. */
   readonly weightOf: (request: Request) => number;
   /** Set if only some traces state a sampling rate, to a phrase on that. The other weights are then a guess. */
@@ -144,6 +146,11 @@ export function inferLoad(
     notes.push(
       `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals, which do not slow down with the system, so its latency can be much higher. The cause can also be a limit of ${users} at the entry service, if its spans omit the wait for a slot.`,
     );
+  const isOverloaded = hasGrowingBacklog(recording);
+  if (isOverloaded)
+    notes.push(
+      "The latency grows throughout the recording, as it does if the load exceeds the capacity. The latency of the scenario then depends on the length of its run. Also record a lower load.",
+    );
   const isChanging = hasRate && findRateRange(recording, fromUs, toUs) !== undefined;
   if ((isChanging || variation > BURSTY_VARIATION) && !isDamaged)
     notes.push(
@@ -195,12 +202,33 @@ export function inferLoad(
     isSampled,
     isEvenlySpaced,
     isBounded,
+    overload: isOverloaded ? { arrivalsUs: toUs - fromUs, responsesUs: endUs - fromUs } : undefined,
     weightOf,
     weightDoubt,
     ratePerRequest,
     typicalOf,
     rateOf,
   };
+}
+
+/** The requests in flight, by Little's law, from which a rising latency counts as a backlog. */
+const MIN_BACKLOG = 10;
+
+/** Returns whether the median latency rises in each quarter. Under a constant overload, the ratios are 1 : 3 : 5 : 7. */
+function hasGrowingBacklog(entries: readonly Request[]): boolean {
+  const size = Math.floor(entries.length / 4);
+  if (size < MIN_SPACING_SAMPLES) return false;
+  const mediansUs = [0, 1, 2, 3].map((at) =>
+    percentile(
+      sortedOf(entries.slice(at * size, (at + 1) * size).map((one) => one.endUs - one.startUs)),
+      0.5,
+    ),
+  );
+  return (
+    mediansUs.every((us, at) => at === 0 || us > 1.1 * mediansUs[at - 1]!) &&
+    mediansUs[3]! > 2 * mediansUs[0]! &&
+    (mediansUs[3]! - mediansUs[0]!) * entries.length > MIN_BACKLOG * lengthUsOf(entries)
+  );
 }
 
 /** Returns how many others each successful request found in flight, in ascending order. */

@@ -104,7 +104,7 @@ export function applyManifests(model: Model, manifests: readonly Manifest[]): st
 
 class ManifestMerger {
   readonly #model: Model;
-  /** The services by their names, with and without a namespace, in lower case and without punctuation. */
+  /** The services by the keys of their full names, and of their names without a namespace. */
   readonly #services = new Map<string, ImportedService[]>();
   /** Maps each workload's name to its service, its main container, and whether it is the service's only workload. */
   readonly #workloads = new Map<
@@ -120,7 +120,9 @@ class ManifestMerger {
 
   constructor(model: Model) {
     this.#model = model;
-    for (const service of model.services) addToGroup(this.#services, keyOf(service.label), service);
+    for (const service of model.services)
+      for (const key of new Set([service.label, parseHost(service.label).name].map(keyOf)))
+        addToGroup(this.#services, key, service);
   }
 
   apply(all: readonly Manifest[]): string[] {
@@ -168,11 +170,19 @@ class ManifestMerger {
       // A route can be in the namespace of a caller or a gateway, so routes are compared only with each other.
       for (const rivals of Map.groupBy(own, ({ kind }) => kind === "VirtualService").values()) {
         const namespaces = new Set(rivals.map(({ namespace }) => namespace).filter(Boolean));
-        if (service === undefined || namespaces.size < 2) continue;
-        const traced = service.label.split(".")[1] ?? "";
-        const reason = namespaces.has(traced)
-          ? "the traces are from another namespace"
-          : "they describe one service in several namespaces (pass only those of the traced one)";
+        if (service === undefined) continue;
+        const traced = parseHost(service.label).namespace ?? "";
+        // The second part of a name such as `orders.api` is not a namespace if a workload has that whole name.
+        const isElsewhere = (one: Manifest): boolean =>
+          WORKLOADS.has(one.kind) &&
+          ![one.namespace, ""].includes(traced) &&
+          one.namespace !== "" &&
+          ![statedNameOf(one), one.name].map(keyOf).includes(keyOf(service.label));
+        if (namespaces.size < 2 && !rivals.some(isElsewhere)) continue;
+        const reason =
+          namespaces.has(traced) || namespaces.size < 2
+            ? "the traces are from another namespace"
+            : "they describe one service in several namespaces (pass only those of the traced one)";
         for (const one of rivals.filter(({ namespace }) => !namespaces.has(traced) || namespace !== traced)) {
           kept.delete(one);
           this.#ignore(reason, { ...one, name: `${one.namespace}/${one.name}` });
@@ -189,16 +199,28 @@ class ManifestMerger {
     return sectionOf(sectionOf(this.#model.settings, "services"), name);
   }
 
-  #serviceNamed(name: string): ImportedService | undefined {
-    const found = this.#services.get(keyOf(name)) ?? [];
-    return found.length === 1
-      ? found[0]
-      : found.find(({ label }) => label === name || name.startsWith(`${label}.`));
+  /** Finds a service by its full name, or by a host name in the cluster. Namespaces must agree if both have one. */
+  #serviceNamed(text: string): ImportedService | undefined {
+    const same = (this.#services.get(keyOf(text)) ?? []).filter(({ label }) => keyOf(label) === keyOf(text));
+    if (same.length > 0) return same.length === 1 ? same[0] : same.find(({ label }) => label === text);
+    const { name, namespace } = parseHost(text);
+    const candidates = this.#services.get(keyOf(name)) ?? [];
+    const inNamespace = (wanted: string | undefined): ImportedService[] =>
+      candidates.filter(({ label }) => parseHost(label).namespace === wanted);
+    const found = [
+      namespace === undefined ? candidates : inNamespace(namespace),
+      inNamespace(undefined),
+    ].find(({ length }) => length > 0);
+    return found?.length === 1 ? found[0] : undefined;
   }
 
   #serviceOfWorkload(workload: Manifest): ImportedService | undefined {
     const labels = labelsOf(workload);
-    return [statedNameOf(workload), workload.name, labels["app.kubernetes.io/name"], labels["app"]]
+    const stated = statedNameOf(workload);
+    // A stated name is not a host name, so `orders.worker` does not refer to `orders`.
+    if (/^[^$]+\./.test(stated))
+      return this.#services.get(keyOf(stated))?.find(({ label }) => keyOf(label) === keyOf(stated));
+    return [stated, workload.name, labels["app.kubernetes.io/name"], labels["app"]]
       .map((one) => this.#serviceNamed(textOf(one)))
       .find(Boolean);
   }
@@ -244,7 +266,7 @@ class ManifestMerger {
       const replicas = counts.reduce<number>((total, count = 1) => total + count, 0);
       if (replicas === 0) this.#ignore("a traced service must have a replica", first, "replicas: 0");
       else if (service.instances > 1 && this.#autoscaled.has(first.name))
-        this.#ignore("the traces show how many the autoscaler kept", first, "the replicas");
+        this.#ignore("the traces show the autoscaled replica count", first, "the replicas");
       else this.#replicas.set(service, { count: replicas, source });
     }
     for (const manifest of workloads) {
@@ -521,11 +543,14 @@ function durationUsOf(value: unknown): number {
 }
 
 const idOf = ({ kind, namespace, name }: Manifest): string => `${kind} ${namespace}/${name}`;
-const keyOf = (name: string): string =>
-  name
-    .split(".")[0]!
-    .toLowerCase()
-    .replaceAll(/[^a-z\d]/g, "");
+const keyOf = (name: string): string => name.toLowerCase().replaceAll(/[^a-z\d]/g, "");
+
+/** Splits a host name of the form `name.namespace` or `name.namespace.svc…`. Any other is a name without a namespace. */
+function parseHost(host: string): { name: string; namespace: string | undefined } {
+  const [, name = host, namespace] = /^([^.]+)\.([^.]+)(?:\.svc(?:\..+)?)?$/.exec(host) ?? [];
+  return { name, namespace };
+}
+
 const containersOf = (spec: unknown): readonly Record<string, unknown>[] =>
   listOf(valueAtPath(spec, ["template", "spec", "containers"]));
 

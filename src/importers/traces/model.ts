@@ -89,6 +89,7 @@ export interface Model {
   readonly latencies: readonly MeasuredLatency[];
   /** Whether the recorded requests were evenly spaced. The scenario's are not. */
   readonly isEvenlySpaced: boolean;
+  readonly overload: Load["overload"];
   /** The requests per second that all services receive together. */
   readonly callsPerSecond: number;
 }
@@ -109,6 +110,8 @@ const BAD_REPLICA = "its errors come mostly from some replicas, and the scenario
 const HIDDEN_CALLS = "the spans of some calls are missing, so their time counts as work";
 const HIDDEN_WAITS = "its service time includes the waits behind requests whose spans are missing";
 const CHANGED_CALLS = "the calls that it makes change during the recording, and the scenario has the average";
+const REGULAR_CALLS =
+  "a call recurs too regularly for a probability, as behind a cache with a TTL, so the scenario can make too many at a higher load";
 const CHANGED_ERRORS =
   "its error rate changes during the recording, as in a partial outage, and the scenario has the average";
 const TRANSACTION =
@@ -267,10 +270,10 @@ class ModelBuilder {
     const latencies = this.#services.flatMap((service, at) =>
       endpointsOf([service]).flatMap((one) => (bypassesSlots(limits[at]!, one) ? [] : this.#latencyOf(one))),
     );
-    const { entries, isEvenlySpaced } = this.#load;
+    const { entries, isEvenlySpaced, overload } = this.#load;
     const callsPerSecond =
       (perSecond * sum(endpointsOf(this.#services).map(({ requests }) => requests.length))) / entries.length;
-    return { settings: this.#settings, services, latencies, isEvenlySpaced, callsPerSecond };
+    return { settings: this.#settings, services, latencies, isEvenlySpaced, overload, callsPerSecond };
   }
 
   /** Returns whether a service's requests wait for something that the scenario lacks. */
@@ -672,6 +675,7 @@ class ModelBuilder {
         ...(changes.get(endpoint)!.work ? [CHANGED_WORK] : []),
         ...(changes.get(endpoint)!.errors && !hasRisingErrors ? [CHANGED_ERRORS] : []),
         ...(changes.get(endpoint)!.calls ? [CHANGED_CALLS] : []),
+        ...(changes.get(endpoint)!.hasRegularCalls ? [REGULAR_CALLS] : []),
         ...(changes.get(endpoint)!.isShared ? [SHARED_WAITS] : []),
         ...(changes.get(endpoint)!.hasBadReplica ? [BAD_REPLICA] : []),
         ...(hasHiddenWaits ? [HIDDEN_WAITS] : []),

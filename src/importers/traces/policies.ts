@@ -286,7 +286,7 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
   const attempts = calls.concat(chains.flatMap((chain) => chain.slice(1)));
   const cut = findCutAttempts(chains, toleranceUs);
   const whole = cut.size === 0 ? attempts : attempts.filter((one) => !cut.has(one));
-  const policy: Findings = new Map([["timeout", withGrowth(timeoutOf(whole, toleranceUs), chains)]]);
+  const policy: Findings = new Map([["timeout", withGrowth(latestTimeoutOf(whole, toleranceUs), chains)]]);
   if (cut.size >= MIN_OWN_FAILURES) policy.set("deadline", deadlineOf(calls, cut, toleranceUs));
   return policy.set("retry", retryOf(chains, calls.length, cut));
 }
@@ -416,6 +416,29 @@ export function findStricterPolicies(
     if (policy.size > 0) stricter.set(endpoint, policy);
   }
   return stricter;
+}
+
+/** The number of most recent timeouts that must agree to show a changed setting. */
+const MIN_LATEST_TIMEOUTS = 20;
+
+/** Returns the timeout of all attempts or, if they do not agree, that of the latest ones. */
+function latestTimeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
+  const overall = timeoutOf(attempts, toleranceUs);
+  if (overall.basis === "measured") return overall;
+  const abandoned = attempts.filter(({ outcome }) => outcome === "timeout");
+  const fromUs = sortedOf(abandoned.map(({ sentUs }) => sentUs)).at(-MIN_LATEST_TIMEOUTS) ?? Infinity;
+  const { value, basis } = timeoutOf(
+    attempts.filter(({ sentUs }) => sentUs >= fromUs),
+    toleranceUs,
+  );
+  return basis === "measured"
+    ? {
+        value,
+        basis: "assumed",
+        detail: `that of the last ${MIN_LATEST_TIMEOUTS} timeouts; earlier calls do not fit it`,
+        alternative: overall.alternative === value ? overall.value : overall.alternative,
+      }
+    : overall;
 }
 
 /** More occasions on which calls outlast a timeout are not due to pauses of the caller. */

@@ -125,7 +125,7 @@ export interface ServerLimit extends Limit {
   readonly byEndpoint?: ReadonlyMap<Endpoint, ServerLimit>;
   /** The endpoints that take no slot, and that would use too little of the limit to matter. */
   readonly bypassing?: ReadonlySet<Endpoint>;
-  /** Set if a consumer's messages wait although no limit explains it, to their mean wait. */
+  /** The mean wait of a consumer's messages, if no limit explains it. */
   readonly brokerWaitUs?: number;
   /** The requests whose spans are too long to have held a slot, unlike the others of their endpoints. */
   readonly overlong?: ReadonlySet<Request>;

@@ -94,16 +94,21 @@ export function describeAssumption(
 /** The comparison simulates about this many calls. */
 const COMPARED_CALLS = 100_000;
 
-const comparedSecondsOf = ({ callsPerSecond }: ImportedSystem): number =>
-  Math.min(3_600, Math.max(5, Math.ceil(COMPARED_CALLS / callsPerSecond)));
+/** An overloaded system has no steady state, so its run is as long as its recording. */
+const comparedSecondsOf = ({ callsPerSecond, overload }: ImportedSystem): number =>
+  overload === undefined
+    ? Math.min(3_600, Math.max(5, Math.ceil(COMPARED_CALLS / callsPerSecond)))
+    : Math.ceil(overload.responsesUs / 1e3) / 1e3;
 
 /** Returns the overrides under which the scenario's latencies are comparable to the recorded ones. */
 export function comparisonSettings(system: ImportedSystem): [path: string, value: string][] {
-  const { settings, isEvenlySpaced } = system;
-  const groups = isEvenlySpaced ? [...sectionOf(settings, "clients").keys()] : [];
+  const { settings, isEvenlySpaced, overload } = system;
+  const forGroups = (key: string, value: string): [string, string][] =>
+    Array.from(sectionOf(settings, "clients").keys(), (name) => [`clients.${name}.${key}`, value]);
   return [
     ["run.until", `${comparedSecondsOf(system)}s`],
-    ...groups.map((name): [string, string] => [`clients.${name}.arrivals`, "constant"]),
+    ...(isEvenlySpaced ? forGroups("arrivals", "constant") : []),
+    ...(overload === undefined ? [] : forGroups("until", `${Math.floor(overload.arrivalsUs / 1e3)}ms`)),
   ];
 }
 
@@ -128,7 +133,10 @@ const MAX_SHORTFALL = 0.05;
 function describeShortfall(system: ImportedSystem, simulated: readonly EndpointTotals[]): string | undefined {
   const totals = Map.groupBy(simulated, ({ service }) => service);
   // The requests of the run's last moments do not end.
-  const latencyS = system.latencies.reduce((most, { p50Us }) => Math.max(most, p50Us), 0) / 1e6;
+  const latencyS =
+    system.overload === undefined
+      ? system.latencies.reduce((most, { p50Us }) => Math.max(most, p50Us), 0) / 1e6
+      : 0;
   const seconds = Math.max(comparedSecondsOf(system) / 2, comparedSecondsOf(system) - latencyS);
   const format = (rate: number): string => `${formatNumber(Number(rate.toPrecision(3)))}/s`;
   const short = [...Map.groupBy(system.latencies, ({ service }) => service)].flatMap(([service, own]) => {
@@ -198,7 +206,10 @@ export function compareLatencies(
   const footnote = rows.some((row) => row.some((cell) => cell.endsWith("*")))
     ? " * Too few requests to judge."
     : "";
-  const misfit = `The scenario does not reproduce the recorded latency or errors of ${formatList(misfits)}, so its predictions are uncertain.`;
+  const misfit =
+    system.overload === undefined
+      ? `The scenario does not reproduce the recorded latency or errors of ${formatList(misfits)}, so its predictions are uncertain.`
+      : `The recording does not validate the scenario for ${formatList(misfits)}. Its backlog grows, so the latency differs widely from run to run.`;
   const caution = describeShortfall(system, simulated) ?? (misfits.length === 0 ? undefined : misfit);
   return { rows, verdict: verdict + footnote, caution };
 }

@@ -436,5 +436,5 @@ it("does not measure a timeout that was raised, even if no call succeeds between
         : served(t);
     }),
   );
-  expect(text).toMatch(/timeout: \S+ # assumed: calls were abandoned after different times/);
+  expect(text).toContain("timeout: 1000ms # assumed: that of the last 20 timeouts");
 });

@@ -47,6 +47,17 @@ describe("a Deployment", () => {
       undefined,
       "several namespaces",
     ],
+    ["in one other namespace is ignored", inNamespace("staging", 7), undefined, "another namespace"],
+    [
+      "that states another dotted name is ignored",
+      deployment(
+        "reviews-worker",
+        "replicas: 7",
+        "env: [{ name: OTEL_SERVICE_NAME, value: reviews.worker }]",
+      ),
+      undefined,
+      "no service in the traces has their name",
+    ],
     ["that is repeated counts once", inNamespace("shop", 2) + inNamespace("shop", 3), 3, "the same name"],
   ])("%s", async (_, manifests, replicas, note) => {
     const { at, notes } = await imported([CALM, manifests]);
@@ -325,4 +336,15 @@ it("gives an autoscaler with an empty list of metrics the default target, and sa
   const { at, notes } = await imported([CALM, workload + autoscaler]);
   expect(at("services.reviews-shop.autoscale.target")).toBe("80%");
   expect(notes).toContain("the tolerance");
+});
+
+it.each([
+  ["reviews.example.com", false],
+  ["reviews.staging.svc.cluster.local", false],
+  ["reviews.shop", true],
+  ["reviews", true],
+])("applies a route to the host %s only if that is the traced service", async (host, isApplied) => {
+  const route = routes(`{ timeout: 9s, route: [{ destination: { host: ${host} } }] }`);
+  const { at } = await imported([CALM, route.replace("hosts: [reviews]", `hosts: [${host}]`)]);
+  expect(at(`${POLICY}.deadline`)).toBe(isApplied ? "9s" : undefined);
 });

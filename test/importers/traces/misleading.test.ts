@@ -10,7 +10,7 @@ import {
 } from "../../../src/importers/index.ts";
 import { createRun, estimateCapacity, type Scenario } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
-import { call, imported, importedSpans, slots, toOtlp, traces, type Span } from "./recording.ts";
+import { call, example, imported, importedSpans, slots, toOtlp, traces, type Span } from "./recording.ts";
 
 /** The work of `db` takes 100 ms on average, so 4 slots carry 40 requests per second. */
 const workOf = (random: () => number): number => 40 + 60 * (random() + random());
@@ -496,9 +496,10 @@ describe("steps", () => {
     ],
     [
       "independent calls",
-      (t: number, i: number) => [
-        ...(i % 2 === 0 ? [to("a", t)] : []),
-        ...(i % 3 === 0 ? [to("b", t + 10)] : []),
+      // The digits of a random arrival time are independent draws.
+      (t: number) => [
+        ...(Math.floor(t) % 2 === 0 ? [to("a", t)] : []),
+        ...(Math.floor(t) % 3 === 0 ? [to("b", t + 10)] : []),
       ],
       "measured",
     ],
@@ -970,7 +971,7 @@ it("finds a pool whose connection a transaction holds between two calls", async 
   expect(capacityOf(scenario) / 20).toBeCloseTo(1, 1);
 });
 
-it("finds a pool on a busy host, which often passes a connection on late", async () => {
+it("finds a pool on a busy host, that delays connection handoffs", async () => {
   const acquire = slots(3);
   const { text } = await importedSpans(
     traces(2_000, 40, (t, _, random) => {
@@ -1165,4 +1166,86 @@ it("removes the queueing from failures that are quick once they have a slot", as
     }),
   );
   expect(at("services.web.endpoints.home[0]")).toMatchObject({ serviceTime: "1ms", errorRate: "100%" });
+});
+
+describe("a call that only some requests make", () => {
+  const withCalls = (isCalled: (t: number, random: () => number) => boolean, seed = 1) =>
+    importedSpans(
+      traces(
+        3_000,
+        25,
+        (t, _, random) => (isCalled(t, random) ? around(db(t + 6, t + 26)) : web(t, t + 5, [])),
+        seed,
+      ),
+    );
+
+  it.each([1, 5])("is assumed behind a cache of %i keys with a TTL", async (keys) => {
+    const expiries = new Map<number, number>();
+    const { text } = await withCalls((t, random) => {
+      const key = Math.floor(keys * random());
+      if (t < (expiries.get(key) ?? 0)) return false;
+      expiries.set(key, t + 200 * keys);
+      return true;
+    });
+    expect(text).toMatch(/home:.* # assumed: .*as behind a cache with a TTL/);
+  });
+
+  it.each([1, 2, 3])("is measured if it is random, with seed %i", async (seed) => {
+    const { text } = await withCalls((_, random) => random() < 0.2, seed);
+    expect(text).toMatch(/home:.* # measured/);
+  });
+});
+
+it("compares a recording above the capacity with a run of the same length", async () => {
+  const { system, notes, text } = await importedSpans(fifo(4_000, 52));
+  expect(text).toMatch(/concurrency: 4 # measured/);
+  expect(notes).toContain("the load exceeds the capacity");
+  const run = createRun(open(text, comparisonSettings(system)), { recordsCalls: true });
+  while (run.advance() === "running");
+  const { endpoints } = run.result();
+  expect(compareLatencies(system, endpoints!).caution ?? "").not.toContain("contradicts");
+  expect(endpoints!.at(-1)!.p50Ms! / (system.latencies.at(-1)!.p50Us / 1e3)).toBeCloseTo(1, 0);
+  expect((await importedSpans(fifo(4_000, 36))).notes).not.toContain("the load exceeds the capacity");
+});
+
+it.each([
+  [100, 150],
+  [150, 100],
+])("assumes the latest timeout after a change from %i ms to %i ms", async (before, after) => {
+  const { text } = await importedSpans(
+    traces(2_000, 10, (t, index, random) => {
+      const [work, timeout] = [20 + 160 * random(), index < 1_200 ? before : after];
+      const server = db(t + 1, t + 1 + work);
+      return work + 2 < timeout
+        ? web(t - 1, server.to + 2, [call("web", server)])
+        : web(t - 1, t + timeout + 1, [call("web", server, { to: t + timeout, error: "timeout" })], {
+            error: "",
+          });
+    }),
+  );
+  expect(text).toContain(`timeout: ${after}ms # assumed: that of the last 20 timeouts`);
+});
+
+it.each([
+  ["NOT_FOUND", "timeout: 30s } # assumed"],
+  ["DEADLINE_EXCEEDED", "timeout: 50ms # measured"],
+])("reads the gRPC status %s behind the HTTP status 200", async (code, policy) => {
+  const failure = {
+    error: "",
+    attributes: { "http.response.status_code": 200, "rpc.grpc.status_code": code },
+  };
+  const { text } = await importedSpans(
+    traces(500, 5, (t, _, random) => {
+      const hasFailed = random() < 0.2;
+      const server = db(t + 1, t + (hasFailed ? 49 : 20));
+      return web(t - 1, server.to + 2, [call("web", server, hasFailed ? failure : {})]);
+    }),
+  );
+  expect(text).toContain(policy);
+});
+
+it.each([90_000, 100_000, 110_000])("invents no pool in the first %i bytes of the example", async (bytes) => {
+  const { at } = await imported([example("shop-steady.jsonl.gz").subarray(0, bytes)]);
+  expect(at("services.catalog.pools")).toBeUndefined();
+  expect(at("services.catalog.concurrency")).toBe(10_000);
 });
