@@ -1057,7 +1057,7 @@ describe("short runs", () => {
     expect(column(result)[0]!.status).toBe("unknown");
   });
 
-  it("still miss a fixed cost with a fault", async () => {
+  it("report a fixed cost above its limit as missed, even with a fault", async () => {
     const system = systemOf(DB, "calls: db", "faults: [{ at: 1s, crash: db, for: 1s }]").replace(
       "millionRequests: { db: 0.01 }",
       "replicaHour: 1",

@@ -337,7 +337,9 @@ run: { until: ${until} }`;
   it("gives the budget and alert times of the SRE workbook for an outage of 120 s", async () => {
     const text = await textOf("slo", outage("150s", "130s"));
     // 30 days have 25,920,000 requests, and 120 s are 4.63% of 43.2 min.
-    expect(text).toMatch(/\| users \| 25,920 at 10 req\/s \| 43\.2 min \| .* \| 4\.63% \| 21 \[\d+, 21\] \|/);
+    expect(text).toMatch(
+      /\| users \| 25,920 at 10 req\/s \| 43\.2 min \| .* \| 4\.63% \| 21 \(\d+ to 21\) \|/,
+    );
     expect(text).toMatch(/\| 1h \| .* \| (51\.9|52) s .*after the fault \| 51\.8 s \|/);
     expect(text).toMatch(/\| 6h \| .* \| Does not fire within the run \| 130 s \|/);
     expect(text).toMatch(/\| 3d \| .* \| Does not fire within the run \| 259 s \|/);
@@ -374,7 +376,7 @@ run: { until: ${until} }`;
     expect(text).toMatch(/uses at least 0\.38\d% of its monthly error budget/);
     expect(text).toContain("unknown, because the incident outlasts the run");
     // Each run completes 199 requests. With 1,990 good ones, the lower limit is 0.025^(1/1990) = 99.815%.
-    expect(text).toContain("100% [99.815%, 100%]: undecided");
+    expect(text).toContain("100% (99.815% to 100%): undecided");
   });
 
   it("projects a steady error rate to a month, and knows that an outage cannot fire every alert", async () => {
@@ -386,7 +388,7 @@ run: { until: ${until} }`;
       ),
     );
     expect(text).toContain("Even without faults, users (SLO: 90%) misses its objective");
-    expectToContain(text, /\| 3 days \| \S+ \[(\S+)%, (\S+)%\]/, 200);
+    expectToContain(text, /\| 3 days \| \S+ \((\S+)% to (\S+)%\)/, 200);
     expect(text).toMatch(/\| 1h \| .* \| Never \|/);
   });
 });
@@ -426,7 +428,7 @@ describe("normal operation in an SLO report", () => {
       );
     const text = await late("from: 5s");
     expect(text).not.toMatch(/simulated incident|With the faults/);
-    expectToContain(text, /Normal operation uses \S+ \[(\S+)%, (\S+)%\]/, (100 * 0.2) / 0.01);
+    expectToContain(text, /Normal operation uses \S+ \((\S+)% to (\S+)%\)/, (100 * 0.2) / 0.01);
     expect(await late("from: 5s, until: 7s")).toContain("unknown, because the group has no normal traffic");
   });
 
@@ -474,7 +476,7 @@ describe("normal operation in an SLO report", () => {
     const text = await failing("90s");
     expect(text).not.toContain("simulated incident");
     // The service is down for 10 s of every 100 s, which is ten times what the SLO allows.
-    expectToContain(text, /Normal operation uses \S+ \[(\S+)%, (\S+)%\]/, 1000);
+    expectToContain(text, /Normal operation uses \S+ \((\S+)% to (\S+)%\)/, 1000);
     expect(await failing("100h")).toContain("do not decide whether");
   });
 });
@@ -874,7 +876,7 @@ run: { until: 8s }`,
       "timeout: 10min",
       "{ target: 99%, latency: 200ms }",
     ],
-  ])("gives only a lower bound for %s", async (_, fault, policy, slo) => {
+  ])("gives no exact budget for %s", async (_, fault, policy, slo) => {
     const text = await textOf(
       "slo",
       `services: { api: { concurrency: 2, serviceTime: 100ms } }
@@ -882,7 +884,7 @@ clients: { users: { calls: api, rate: 10/s, arrivals: constant, policy: { ${poli
 faults: [{ at: 5s, ${fault} }]
 run: { until: 20s }`,
     );
-    expect(text).toMatch(/incident uses at least/);
+    expect(text).toMatch(/incident uses (?:at least (?!0%)|an unknown part)/);
     expect(text).toMatch(/unknown, because the incident (?:may )?outlasts? the run/);
   });
 
@@ -938,7 +940,7 @@ run: { until: 10s }`,
     ).replace("until: 2s", "until: 30s")}faults: [{ at: 10s, crash: db }]`;
     expect(await textOf("runbook", yaml)).toMatch(/none is known to cause[^]*but may later/);
     expect(await textOf("slo", yaml)).toContain(
-      "uses at least 0% of its monthly error budget, and may use more later: in a run of 5 min, the faults add at least 2,",
+      "uses an unknown part of its monthly error budget, and may use more later: in a run of 5 min, the faults add at least 2,",
     );
   });
 });

@@ -152,7 +152,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       this.#plan.stalled === undefined
         ? "The recovery threshold was not searched, because the runs would take too long."
         : knowsRecovery
-          ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of ${this.#plan.stalled}. This quick search can be off by 10 to 20%.`
+          ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of the service "${this.#plan.stalled}". This quick search can be off by 10 to 20%.`
           : `The recovery threshold is unknown: no load gave a healthy run after a stall of ${this.#plan.stalled}.`;
     const rangeOf = (noun: string, key: keyof Prediction, format: (one: Prediction) => string): string[] => {
       const sorted = variants.toSorted((a, b) => (a[key] ?? 0) - (b[key] ?? 0)).map(format);
@@ -182,7 +182,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       ...(this.#plan.omitted.length === 0
         ? []
         : [
-            `The search ends at the capacity, which is an estimate. It omits: ${formatList(this.#plan.omitted)}.`,
+            `The search stops at the estimated capacity. That estimate omits ${formatList(this.#plan.omitted)}.`,
           ]),
       ...(this.#plan.rates.length > 1
         ? ["Each load is the total of all client groups, in their recorded proportions."]

@@ -109,7 +109,7 @@ export interface LoadLimits {
 }
 
 interface CacheDrift {
-  /** What the simulated limits are to those of the steady state. */
+  /** Whether the simulated limits are lower or upper bounds on the steady-state limits. */
   readonly bound: "lower" | "upper";
   readonly reason: string;
 }

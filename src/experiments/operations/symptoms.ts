@@ -9,6 +9,7 @@ import {
   type Scenario,
 } from "../../scenario/index.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
+import { loadEndOf } from "../study/short-run.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { measuring, type Parsed } from "./measured-run.ts";
 
@@ -98,10 +99,7 @@ export function findSymptoms(
   const observed = measure(broken!.value, seed);
   const controls = Array.from(new Set([seed, ...NORMAL_SEEDS]), (own) => measure(healthy!.value, own));
   // After the clients have stopped, no rate is normal.
-  const loadEndUs = clientGroupsOf(scenario.document).reduce(
-    (us, { workload }) => Math.max(us, (workload as { until?: number }).until ?? Infinity),
-    0,
-  );
+  const loadEndUs = loadEndOf(scenario);
   const symptoms = signals.flatMap(({ limits, ...signal }, index) => {
     const rows = texts[index]!.map((text) => controls.flatMap((metrics) => metrics[text] ?? []));
     const abnormal = windows.flatMap(({ fromUs, toUs }, at) => {

@@ -116,7 +116,7 @@ export function analyzeStudy(
         : outcome;
     }),
   );
-  // A reader scans a row or a column of the matrix. One level for both keeps all statements about a difference consistent.
+  // Correct for the comparisons in a row or a column, whichever has more, so that all of them use one confidence level.
   const level = perComparison(confidence, Math.max(columns.length, matrix.length - 1));
   const verdicts = matrix.map((row) => worstVerdict(row.map(({ status }) => VERDICTS[status ?? "met"])));
   const best = columns.map((column, at) =>

@@ -122,26 +122,28 @@ export function describeStalledClients(scenario: Scenario, of?: readonly string[
   })[0];
 }
 
+/** Returns the time at which the last client group stops, in microseconds. It is Infinity if a group has no `until`. */
+export function loadEndOf({ document }: Scenario): number {
+  return clientGroupsOf(document).reduce(
+    (us, { workload }) => Math.max(us, (workload as { until?: number }).until ?? Infinity),
+    0,
+  );
+}
+
 /** Describes faults that no request can meet, because all clients stop before the first one. */
-export function describeIdleFaults({ document }: Scenario): string | undefined {
-  const firstUs = document.faults.reduce(
+export function describeIdleFaults(scenario: Scenario): string | undefined {
+  const firstUs = scenario.document.faults.reduce(
     (us, { at, disabled }) => (disabled ? us : Math.min(us, meanUs(at))),
     Infinity,
   );
-  const hasStopped = clientGroupsOf(document).every(
-    ({ workload }) => ((workload as { until?: number }).until ?? Infinity) <= firstUs,
-  );
-  return firstUs < Infinity && hasStopped
+  return firstUs < Infinity && loadEndOf(scenario) <= firstUs
     ? `all clients stop before the first fault, at ${formatDuration(Math.round(firstUs))}`
     : undefined;
 }
 
 /** Describes the time after all clients have stopped, if it lowers the monthly cost of requests and traffic. */
 export function describeIdleEnd(scenario: Scenario): string | undefined {
-  const endUs = clientGroupsOf(scenario.document).reduce(
-    (us, { workload }) => Math.max(us, (workload as { until?: number }).until ?? Infinity),
-    0,
-  );
+  const endUs = loadEndOf(scenario);
   return isBilledByUse(scenario) && endUs > 0 && endUs < (1 - MAX_DEFERRED) * scenario.untilUs
     ? `all clients stop at ${formatDuration(endUs)}, so the rest of the run lowers the monthly cost. Give the metric a \`to\``
     : undefined;

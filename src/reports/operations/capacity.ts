@@ -88,13 +88,15 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
       );
   const saturation = unreached
     ? { low: unreached.limit![0], high: unreached.limit![1], run: today }
-    : simulated;
+    : { ...simulated, high: Math.min(simulated.high, ceilingOf(plan, simulated)) };
   const drift = searches.map(({ cacheDrift }) => cacheDrift).find(Boolean);
   const unsteady =
     drift?.bound === "upper" ? drift.reason : searches.map((one) => one.unsteady).find(Boolean);
   const limits = searches.map((one) => ({
     ...one,
-    ...(unreached && { saturation }),
+    saturation: unreached
+      ? saturation
+      : { ...one.saturation, high: Math.min(one.saturation.high, saturation.high) },
     slo: {
       ...one.slo,
       low:
@@ -127,7 +129,7 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
     ...describedDesign(context, "This plan describes"),
     ...(unreached === undefined
       ? drift === undefined
-        ? compareWithEstimate(projection, saturation, bottleneck)
+        ? compareWithEstimate(projection, simulated, bottleneck)
         : []
       : [
           `The load at saturation is the estimated limit of ${escape(nameOf(unreached))}. The simulation does not confirm it: its runs sustain ${doc.link(formatLoad(simulated.low, simulated.low, plan), simulated.run)}. They may be too short to show a slow overload, or too few of the requests may need that resource, so plan with the estimate.`,
@@ -169,6 +171,13 @@ function parseGrowth(text: string): Result<Growth, string> {
 function unionOf(all: readonly LoadBounds[]): LoadBounds {
   const { run } = all.toSorted((a, b) => a.high - b.high || 0)[0]!;
   return { low: Math.min(...all.map(({ low }) => low)), high: Math.max(...all.map(({ high }) => high)), run };
+}
+
+/** Returns the lowest estimated limit within a simulated range. A short run can hide a slight overload above it. */
+function ceilingOf({ resources, hasClosedLoop }: GrowthPlan, { low, high }: LoadBounds): number {
+  if (hasClosedLoop || high === Infinity) return Infinity;
+  const limits = resources.flatMap(({ limit, isMeasured }) => (isMeasured ? [] : (limit?.[1] ?? [])));
+  return Math.min(...limits.filter((limit) => limit > low));
 }
 
 const periodsUntil = (factor: number, { rate }: Growth): number => Math.log(factor) / Math.log1p(rate);

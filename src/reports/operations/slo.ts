@@ -177,7 +177,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
           : []),
       ]),
     ),
-    `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in brackets. One seed was checked for ${LONG_RUN_FACTOR} times as long; slower effects can go unnoticed.` +
+    `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in parentheses. One seed was checked for ${LONG_RUN_FACTOR} times as long; slower effects can go unnoticed.` +
       (steadyFromUs > 0
         ? ` Normal operation counts from ${formatDays(steadyFromUs)}, when the last steady client group starts.`
         : "") +
@@ -210,7 +210,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       }),
     ),
     ...(hasFaults
-      ? ["An incident uses the budget that its faults add to that of the same run without them."]
+      ? ["An incident's budget use is the difference between runs with and without its faults."]
       : []),
     "## Burn-rate alerts",
     ...alertTable(doc, runs, normal, all, run),
@@ -229,7 +229,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
   ];
 }
 
-/** Returns first the groups with an SLO, then those that miss it without faults, then those that use the most budget. */
+/** Sorts the groups by whether they have an SLO, by whether they miss it without faults, and by their budget use. */
 function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: LongRuns): Group[] {
   const byName = (all: readonly SloRun[]) =>
     Map.groupBy(
@@ -358,7 +358,9 @@ function formatEstimate(
   { value, low = value, high = value }: SampleMean,
   format: (value: number) => string,
 ): string {
-  return format(low) === format(high) ? format(value) : `${format(value)} [${format(low)}, ${format(high)}]`;
+  return format(low) === format(high)
+    ? format(value)
+    : `${format(value)} (${format(low)} to ${format(high)})`;
 }
 
 function formatDays(us: number): string {
@@ -436,7 +438,10 @@ function addedUseOf({ runs, normal }: Pick<Group, "runs" | "normal">): number[] 
 
 function formatUse({ runs, normal, isOngoing, inconclusive, blocked }: Group): string {
   if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
-  return `${isOngoing || (blocked ?? inconclusive) !== undefined ? "at least " : ""}${formatEstimate(meanOf(addedUseOf({ runs, normal })), (part) => percent(Math.max(0, part)))}`;
+  const isLowerBound = isOngoing || (blocked ?? inconclusive) !== undefined;
+  const added = meanOf(addedUseOf({ runs, normal }));
+  if (isLowerBound && added.value <= 0) return "an unknown part";
+  return `${isLowerBound ? "at least " : ""}${formatEstimate(added, (part) => percent(Math.max(0, part)))}`;
 }
 
 /** Divides the budget that normal operation leaves by the budget that the faults add. */
@@ -496,7 +501,7 @@ function headline(groups: readonly Group[], runs: readonly SloRun[]): string {
   );
   const alerts =
     fired.length === 0
-      ? "No alert fires during the run."
+      ? `No alert fires within the ${formatDays(timesUs.at(-1)!)} of a run${ending === "" ? "" : ", but one may fire later"}.`
       : `Alerts that fire${groups.length > 1 ? " for some group" : ""}: ${formatList(fired)}.`;
   return `${opening} The simulated incident uses ${formatUse(hit)} of ${budget}${ending}. ${alerts}${stalled === undefined || !hit.isExposed ? "" : ` The incident can be worse: ${stalled}.`}`;
 }
