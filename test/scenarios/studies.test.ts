@@ -94,7 +94,7 @@ test("the figure shows which candidates meet the requirements, what each gives u
   const scaling = await figureOf("read-scaling");
   // One database is cheaper than the cache, and has no stale reads, but only because it serves nothing.
   expect(scaling[0]![2]).toEqual(["worse availability in write-heavy"]);
-  expect(scaling[3]![2]).toEqual(expect.arrayContaining(["unranked stale-reads in growth", "unranked cost in growth"]));
+  expect(scaling[3]![2]).toEqual(expect.arrayContaining(["idle stale-reads in growth", "idle cost in growth"]));
   expect(scaling.map(([group, name]) => [group, name])).toEqual([
     ["Meets every requirement", "cache"],
     ["Meets every requirement", "shards"],

@@ -87,9 +87,11 @@ async function runStudy(name: string, flags: StudyFlags): Promise<ExitCode> {
       false,
     );
   }
+  if (result?.columns.every(({ isRequired }) => !isRequired) === true)
+    printLine("The study has no `require`, so no result can make this command fail.", true);
   if (ended !== undefined)
     printLine(
-      `Stopped ${result === undefined ? "before the first seed had finished" : `after ${result.seeds} of ${study.seeds} seeds`} (${STOP_REASON_TEXT[ended]}).`,
+      `Stopped ${result === undefined ? "before the first seed had finished" : result.seeds < study.seeds ? `after ${result.seeds} of ${study.seeds} seeds` : "before the long runs had finished"} (${STOP_REASON_TEXT[ended]}).`,
       true,
     );
   return ended === undefined ? exitCodeOf(verdict) : EXIT.unknown;

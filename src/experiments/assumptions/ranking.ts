@@ -28,8 +28,19 @@ export interface RankedAssumptions {
   readonly important: readonly (readonly [setting: string, effect: string])[];
   /** Sentences on the predictions with the assumed values, and on their range with the alternatives. */
   readonly predictions: readonly string[];
+  /** The scenario's load and the predicted limits, for a figure. */
+  readonly loads: readonly PredictedLoad[];
   /** The `faults` and the `--vary` argument of a precise search for the recovery threshold. Absent without a single rate to vary. */
   readonly search: { readonly faults: string; readonly vary: string } | undefined;
+}
+
+/** A load as a multiple of the scenario's. `low` and `high` are its extremes with the alternatives. */
+export interface PredictedLoad {
+  readonly label: string;
+  readonly text: string;
+  readonly factor: number;
+  readonly low: number;
+  readonly high: number;
 }
 
 /** Smaller changes are within the precision of the predictions. */
@@ -134,6 +145,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
         ...(knowsRecovery ? withoutEffect().map(({ setting }) => [setting, NO_EFFECT] as const) : []),
       ]),
       predictions: this.#describe(assumed, variants, knowsRecovery),
+      loads: this.#loadsOf(variants, knowsRecovery),
       search:
         knowsRecovery && assumed.step !== MAX_STEP && rates.length === 1
           ? { faults: stallOf(stalled!), vary: `${rates[0]![0]}=${range.join("..")}` }
@@ -143,6 +155,31 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
 
   #ranked(): Assumption[] {
     return [...this.#effects].sort(([, a], [, b]) => b.size - a.size).map(([one]) => one);
+  }
+
+  /** @param variants - The first has the assumed values. */
+  #loadsOf(variants: readonly Prediction[], knowsRecovery: boolean): PredictedLoad[] {
+    const loadOf = (label: string, text: string, factors: readonly number[]): PredictedLoad => ({
+      label,
+      text,
+      factor: factors[0]!,
+      low: Math.min(...factors),
+      high: Math.max(...factors),
+    });
+    const [assumed] = variants as [Prediction];
+    return this.#plan.rates.length === 0
+      ? []
+      : [
+          loadOf("Load", this.#formatLoad(1), [1]),
+          ...(knowsRecovery
+            ? [loadOf("Recovery threshold", this.#thresholdOf(assumed), variants.map(thresholdFactorOf))]
+            : []),
+          loadOf(
+            "Capacity",
+            this.#capacityOf(assumed),
+            variants.map(({ capacity }) => capacity),
+          ),
+        ];
   }
 
   #describe(assumed: Prediction, variants: readonly Prediction[], knowsRecovery: boolean): string[] {
@@ -215,9 +252,15 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
     return `${capacity >= MAX_CAPACITY ? "over " : ""}${this.#formatLoad(capacity)}`;
   }
 
-  #thresholdOf({ step = 0, capacity }: Prediction): string {
-    if (step < MIN_STEP) return `under ${this.#formatLoad(loadFactorOf(MIN_STEP))}`;
-    if (step === MAX_STEP) return `over ${this.#formatLoad(loadFactorOf(step))}`;
-    return `about ${this.#formatLoad(Math.min(capacity, loadFactorOf(step + 0.5)))}`;
+  #thresholdOf(prediction: Prediction): string {
+    const { step = 0 } = prediction;
+    const relation = step < MIN_STEP ? "under" : step === MAX_STEP ? "over" : "about";
+    return `${relation} ${this.#formatLoad(thresholdFactorOf(prediction))}`;
   }
+}
+
+/** Returns the middle of the step in which the recovery threshold lies, or the end of the searched range. */
+function thresholdFactorOf({ step = 0, capacity }: Prediction): number {
+  if (step < MIN_STEP || step === MAX_STEP) return loadFactorOf(Math.max(MIN_STEP, step));
+  return Math.min(capacity, loadFactorOf(step + 0.5));
 }

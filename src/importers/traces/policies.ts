@@ -656,7 +656,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
       {
         value: hasJitter ? `${formatPercent(lowest)}..100%` : "100%",
         basis: first!.length < MIN_BACKOFFS ? "assumed" : "measured",
-        ...(!hasJitter && { detail: "no jitter, so each wait is the whole backoff" }),
+        ...(!hasJitter && { detail: "each wait is 100% of the backoff, without randomness" }),
       },
     ],
     ["multiplier", { value: multiplier, basis: growth === undefined ? "assumed" : "measured" }],

@@ -203,9 +203,12 @@ export function compareLatencies(
   const verdict = latencies.some(({ requests }) => requests >= MIN_REQUESTS.p50)
     ? `${fit} A good fit at the recorded load does not validate predictions at other loads.`
     : "No endpoint has enough requests to judge the fit.";
-  const footnote = rows.some((row) => row.some((cell) => cell.endsWith("*")))
-    ? " * Too few requests to judge."
-    : "";
+  const footnote =
+    (rows.some((row) => row.includes("unknown", 1))
+      ? " A measured p99 is unknown with under 100 requests, or if timeouts cut over 1% of them short."
+      : "") +
+    (rows.some((row) => row.includes("none", 1)) ? ' With "none", no simulated request succeeded.' : "") +
+    (rows.some((row) => row.some((cell) => cell.endsWith("*"))) ? " * Too few requests to judge." : "");
   const misfit =
     system.overload === undefined
       ? `The scenario does not reproduce the recorded latency or errors of ${formatList(misfits)}, so its predictions are uncertain.`

@@ -13,6 +13,7 @@ const RATINGS: Readonly<Record<Rating, { tone: Tone; shape: string; label: strin
   missed: { tone: "fault", shape: "m-4-4l8 8m0-8l-8 8", label: "Requirement missed", wash: 0.3 },
   undecided: { tone: "blue", shape: "m0-4l4 4l-4 4l-4-4z", label: "Requirement undecided" },
   unranked: { tone: "muted", shape: "m-3 0h6", label: "Too uncertain to rank" },
+  idle: { tone: "muted", shape: "m-3-3h6v6h-6z", label: "Not ranked: most requests fail" },
 };
 
 const LINE = 14;
@@ -193,6 +194,8 @@ function drawPanel(panel: Panel, { left, width, rows, rowHeight, isWide }: Frame
     const hasInterval = x(high) - x(low) >= 1;
     return [
       fill(RATINGS[rating].tone, box(start, y - height / 2, Math.max(1, x(value) - start), height), 0.85),
+      // An arrowhead shows that the value continues beyond the axis.
+      ...(value === Infinity ? [stroke("ink", `M${(end - 10).toFixed(1)} ${y - 4}l5 4l-5 4`, 1.5)] : []),
       ...(hasInterval ? [stroke("ink", `M${x(low).toFixed(1)} ${y}H${x(high).toFixed(1)}`, 1.2)] : []),
       ...line,
     ];

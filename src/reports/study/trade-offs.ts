@@ -42,8 +42,11 @@ export interface Cell {
   readonly estimate?: SampleMean | undefined;
 }
 
-/** `best` includes the values within the noise and within 5% of the best one. `unranked` means that the runs cannot tell. */
-export type Rating = "best" | "worse" | "missed" | "undecided" | "unranked";
+/**
+ * `best` includes the values within the noise and within 5% of the best one. `unranked` means that the runs cannot tell.
+ * `idle` is a good value of a candidate that serves few requests.
+ */
+export type Rating = "best" | "worse" | "missed" | "undecided" | "unranked" | "idle";
 
 const VERDICTS = {
   valid: "Meets every requirement",
@@ -88,6 +91,11 @@ export function tradeOffsOf(result: StudyResult): TradeOffs {
       "Bars are means with confidence intervals.",
       contendersOf(result).length < candidates.length &&
         "The best is chosen from the candidates that miss no requirement.",
+      shown.some((at) =>
+        candidates.some(
+          (one) => ratings[at]!.get(one) === "unranked" && one.outcomes[at]!.long !== undefined,
+        ),
+      ) && "Ranks also depend on longer runs, whose values are in the matrix.",
       panels.some(({ axis }) => axis?.limit !== undefined) && "Dashed lines are required limits.",
       panels.some(({ label }) => /\bcost\b(?!-per)/.test(label)) && "Costs are per month.",
       checks.some(({ cells }) => cells.some(({ text }) => text.includes(" +"))) &&
@@ -140,7 +148,7 @@ function ratingsOf(result: StudyResult, at: number): Map<CandidateResult, Rating
       isKnown(outcome) &&
       (outcome === best || isNoWorse(column, best, outcome, confidence)) &&
       challengers.every(({ long }) => scoreOf(long!.value) <= scoreOf(outcome.long?.value));
-    return isBest && !isIdle ? "best" : "unranked";
+    return isIdle ? "idle" : isBest ? "best" : "unranked";
   };
   return new Map(candidates.map((one) => [one, ratingOf(one)]));
 }

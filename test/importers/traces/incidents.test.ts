@@ -436,5 +436,5 @@ it("does not measure a timeout that was raised, even if no call succeeds between
         : served(t);
     }),
   );
-  expect(text).toContain("timeout: 1000ms # assumed: that of the last 20 timeouts");
+  expect(text).toContain("timeout: 1s # assumed: that of the last 20 timeouts");
 });

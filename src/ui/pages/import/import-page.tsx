@@ -1,6 +1,7 @@
 import { useState, type ReactNode } from "react";
 import steadyUrl from "../../../../examples/traces/shop-steady.jsonl.gz?url";
 import { formatPlainValue, sum, type InputError } from "../../../base/index.ts";
+import type { RankedAssumptions } from "../../../experiments/index.ts";
 import {
   describeAssumption,
   formatScenario,
@@ -133,6 +134,7 @@ function Imported({ read }: { readonly read: ImportedSystem }): ReactNode {
             {ranking?.predictions[0] ??
               (review.phase === "running" ? "Simulating the assumptions…" : "No predictions yet")}
           </h2>
+          {ranking !== undefined && <Loads loads={ranking.loads} />}
           <p className="second">{ranking?.predictions.slice(1).join(" ")}</p>
           {fit?.caution !== undefined && (
             <p>
@@ -207,6 +209,28 @@ function Imported({ read }: { readonly read: ImportedSystem }): ReactNode {
         </SiteSection>
       )}
     </>
+  );
+}
+
+/** Draws the load and its limits as bars on one scale. A line shows the range of a limit with the alternatives. */
+function Loads({ loads }: Pick<RankedAssumptions, "loads">): ReactNode {
+  const top = Math.max(...loads.map(({ high }) => high));
+  const percentOf = (factor: number): string => `${(100 * factor) / top}%`;
+  return (
+    <dl className="import-loads">
+      {loads.map(({ label, text, factor, low, high }) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          <dd>{text}</dd>
+          <dd aria-hidden="true">
+            <svg height="16">
+              <rect y="2" width={percentOf(factor)} height="12" />
+              {low < high && <line x1={percentOf(low)} x2={percentOf(high)} y1="8" y2="8" />}
+            </svg>
+          </dd>
+        </div>
+      ))}
+    </dl>
   );
 }
 

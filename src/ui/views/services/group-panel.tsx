@@ -3,7 +3,7 @@ import { formatTime } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
 import { TextButton } from "../../shared/components/controls.tsx";
-import { useRun } from "../../run/state/run-store.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import {
   cacheLoad,
@@ -26,7 +26,7 @@ import { ShardMap } from "./shard-map.tsx";
 import { IncidentEvents, IncidentList } from "./incident-list.tsx";
 import { systemAt } from "./data/system-state.ts";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
-import { describeStopped, formatCounts } from "./data/load-labels.ts";
+import { describeStopped, formatCounts, hasAssumedLimit } from "./data/load-labels.ts";
 import { isFaulty } from "../common/role-style.ts";
 import { StaleNote } from "../common/stale-frame.tsx";
 import { formatWholePercent } from "./data/system-labels.ts";
@@ -44,7 +44,12 @@ export function GroupPanel(): ReactNode {
   const existing = { ...group, nodes: load.existing(group.nodes, timeUs) };
   const replicaSet =
     group.controller === undefined ? load.groups.find((one) => one.controller === group.name) : group;
-  const facts = groupFacts(load, group, timeUs, window);
+  const facts = [
+    ...groupFacts(load, group, timeUs, window),
+    ...(hasAssumedLimit(runNow().info, group.name)
+      ? [{ label: "concurrency and capacity", value: "assumed" }]
+      : []),
+  ];
   const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
   return (
     <>

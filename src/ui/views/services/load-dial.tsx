@@ -17,6 +17,7 @@ import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { TextButton } from "../../shared/components/controls.tsx";
 import { openExperiment, useOffersSearch } from "../experiments/open-experiment.ts";
+import { hasAssumedLimit } from "./data/load-labels.ts";
 import "./group-panel.css";
 
 interface Props {
@@ -141,6 +142,9 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
           {capacity === undefined
             ? `No maximum load estimate${isComputed ? `: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}` : " yet"}`
             : `Estimated maximum load ${row < 0 ? "without faults" : "now"}: about ${formatMean(capacity.perSecond)} req/s, limited by ${capacity.service}`}
+          {capacity !== undefined &&
+            hasAssumedLimit(runNow().info, capacity.service) &&
+            ", whose limit is assumed"}
           {capacity !== undefined && has("cache") && ", assuming the same cache hit ratio"}
           {capacity !== undefined && (has("stream") || has("queue")) && ", excluding consumers"}
         </span>

@@ -1,6 +1,6 @@
 import type { Fact } from "../../../shared/components/facts.tsx";
 import { formatInteger } from "../../../shared/format/time.ts";
-import { RunLoad } from "../../../../session/index.ts";
+import { RunLoad, type RunInfo } from "../../../../session/index.ts";
 import type { Firing } from "../../../../metrics/index.ts";
 
 export interface SampledFact extends Fact {
@@ -30,4 +30,12 @@ export function formatCounts(values: readonly (string | undefined)[]): string[] 
 /** Formats an alert, such as `SLO alert: 14.4× burn rate over 1 h`. */
 export function formatAlertLabel({ alert }: Firing): string {
   return `SLO alert: ${alert.burnRate}× burn rate over ${alert.name.replace(/\D/, " $&")}`;
+}
+
+/** Returns whether the scenario lists a service's concurrency limit as an assumption. Its capacity is then a guess. */
+export function hasAssumedLimit(
+  info: Pick<RunInfo, "assumedSettings"> | undefined,
+  service: string,
+): boolean {
+  return info?.assumedSettings?.some(({ setting }) => setting === `services.${service}.concurrency`) === true;
 }

@@ -15,7 +15,7 @@ import {
   type RunInfo,
 } from "../../../../session/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
-import { describeStopped, formatCounts } from "../../services/data/load-labels.ts";
+import { describeStopped, formatCounts, hasAssumedLimit } from "../../services/data/load-labels.ts";
 import { formatSystemLabels, formatWholePercent } from "../../services/data/system-labels.ts";
 import { systemAt } from "../../services/data/system-state.ts";
 import type { LoadNow } from "../../services/data/use-load.ts";
@@ -209,6 +209,8 @@ function captionsOf(
     ...when(failed, `${formatMean(failed)} errors/s`),
     ...when(degraded, `${formatRate(degraded)} degraded`, "tc"),
     ...when(Number(isBlocked), `${formatWholePercent(blocked)} blocked`),
-    ...(capacity === undefined ? [] : [[`Capacity ${formatRate(capacity)}`, "t2"] as const]),
+    ...(capacity === undefined
+      ? []
+      : [[`Capacity ${hasAssumedLimit(info, name) ? "unknown" : formatRate(capacity)}`, "t2"] as const]),
   ];
 }
