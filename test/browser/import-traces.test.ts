@@ -36,6 +36,7 @@ browserTest("imports traces, asks for an assumption, and opens the scenario", as
   await limit.fill("3");
   await limit.press("Enter");
   await page.getByRole("heading", { name: "As imported, the capacity is 30/s" }).waitFor();
+  expect(await page.locator(".import-loads > div").last().innerText()).toMatch(/^Capacity\s+30\/s\s*$/);
   await page.getByRole("button", { name: "Open the scenario" }).click();
   await waitForFingerprint(page);
   expect(problems).toEqual([]);

@@ -11,6 +11,7 @@ import {
   sum,
 } from "../../base/index.ts";
 import { findChanges, hasChangingMix } from "./changes.ts";
+import { peakOverlap } from "./concurrency-limit.ts";
 import { isRead } from "./conventions.ts";
 import { formatMeasured } from "./distribution.ts";
 import { inferLoad, type Coverage, type Load } from "./load.ts";
@@ -610,7 +611,12 @@ class ModelBuilder {
         detail: "abandoned requests run to completion",
       });
     for (const pool of this.#pools.get(service)?.values() ?? [])
-      sectionOf(findings, "pools").set(pool.name, this.#reachedLimit(pool.limit));
+      sectionOf(findings, "pools").set(
+        pool.name,
+        replicas.value !== 1 && this.#hasWaits(service, limit)
+          ? this.#possiblySharedPool(service, pool, replicas.value as number)
+          : this.#reachedLimit(pool.limit),
+      );
     if (sent.some(({ topic }) => topic !== undefined))
       findings.set("policy", {
         value: { timeout: longTimeoutOf(0) },
@@ -701,6 +707,35 @@ class ModelBuilder {
         addToGroup(this.#caveats, caveat, `${this.#names.get(service)!}.${this.#names.get(endpoint)!}`);
     }
     return findings;
+  }
+
+  /** Returns the size of a pool that leaves waits unexplained. A limit that all replicas share looks like that. */
+  #possiblySharedPool(
+    service: Service,
+    { name, limit: { atLeast } }: { name: string; limit: ReachedLimit },
+    replicas: number,
+  ): Finding {
+    const pools = this.#pools.get(service)!;
+    const calls = callsOf(requestsOf(service))
+      .filter((call) => isSynchronous(call) && pools.get(call.endpoint.service)?.name === name)
+      .flatMap(attemptsOf)
+      .sort((a, b) => a.sentUs - b.sentUs);
+    const peak = peakOverlap(
+      calls.map(({ sentUs }) => sentUs),
+      calls.map(({ receivedUs }) => receivedUs),
+      this.#graph.toleranceUs,
+    );
+    const share = Math.ceil(atLeast / replicas);
+    const [value, other] = peak <= atLeast ? [share, atLeast] : [atLeast, share];
+    this.#graph.notes.push(
+      `The replicas of ${labelOf(service)} ${peak <= atLeast ? "appear to" : "may"} share one limit of ${atLeast} for the calls to ${name}, as with a distributed lock. The scenario has a pool in each replica, which allows ${value * replicas} in total. To model a shared limit, set the \`concurrency\` of the callee.`,
+    );
+    return {
+      value,
+      basis: "assumed",
+      detail: `the replicas may share one limit of ${atLeast}`,
+      alternative: other === value ? value + 1 : other,
+    };
   }
 
   /** Returns whether requests often make one call after another through the same pool. */

@@ -250,3 +250,23 @@ describe("a pool for short queries on a busy host", () => {
     expect(capacityOf(scenario) / (4 / 0.046)).toBeCloseTo(1, 1);
   });
 });
+
+it.each([
+  ["all replicas share", 4, 0, /db: 2 # assumed: the replicas may share one limit of 4/],
+  ["replicas with skewed clocks share", 4, 20, /db: \d # assumed: the replicas may share one limit of 4/],
+  ["each replica has", 2, undefined, /db: 2 # measured/],
+])("finds a limit on calls that %s", async (_, size, skew, expected) => {
+  const pools = [0, 1, 2].map(() => slots(size));
+  const { text } = await importedSpans(
+    traces(5_000, skew === undefined ? 40 : 30, (t, __, random) => {
+      const [replica, work] = [Math.floor(3 * random()), 50 + 100 * random()];
+      const offset = replica * (skew ?? 0);
+      const start = pools[skew === undefined ? replica : 0]!(t + 2, work) + offset;
+      const instance = `web${replica}`;
+      const server = { service: "db", name: "get", from: start + 1, to: start + work - 1 };
+      const children = [call("web", server, { instance })];
+      return { service: "web", name: "home", instance, from: t + offset, to: start + work + 1, children };
+    }),
+  );
+  expect(text).toMatch(expected);
+});
