@@ -32,6 +32,13 @@ browserTest(
 
     const linked = await openPage(href!.slice(href!.indexOf("#")));
     expect(await waitForFingerprint(linked.page)).toBe(fingerprint);
+
+    const changed = Buffer.concat([buffer, Buffer.from("# changed\n")]);
+    await chooseFiles(page, { name: "mine.yaml", mimeType: "application/yaml", buffer: changed });
+    await waitForFingerprint(page);
+    await openTab(page, "Report");
+    await page.getByText("You edited this report for another version").waitFor();
+    expect(await report.getByText("Severity: high").count()).toBe(0);
     expect([...problems, ...linked.problems]).toEqual([]);
   },
 );

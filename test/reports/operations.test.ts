@@ -27,6 +27,12 @@ const API = "api: { concurrency: 2, serviceTime: 200ms }";
 const users = (rate: string): string => `users: { calls: api, rate: ${rate}, policy: { timeout: 1min } }`;
 
 describe("capacity", () => {
+  it("ends the saturation range at a hard limit, and says when a shrinking load falls to it", async () => {
+    const text = await textOf("capacity", small(API, users("20/s")), "-10%/month");
+    // 2 slots of 200 ms carry 10 req/s, and ln(10 / 20) / ln 0.9 = 6.58.
+    expect(text).toMatch(/api saturates already, at \S+ to 10 req\/s, to which the load falls in 6\.6 to/);
+  });
+
   it("does not confirm an SLO with runs that have no requests", async () => {
     // Every request takes twice the latency that the SLO allows.
     const text = await textOf(

@@ -276,13 +276,19 @@ function bestOf(
   verdicts: readonly Verdict[],
 ): number | undefined {
   if (isBand === true) return undefined;
-  let best: { index: number; score: number } | undefined;
-  for (const [index, { estimate, isLowerBound, range }] of outcomes.entries()) {
-    if (estimate === undefined || isLowerBound || range !== undefined) continue;
-    const score = isHigherBetter ? estimate.value : -estimate.value;
-    const winsTie = score === best?.score && verdicts[index] === "valid" && verdicts[best.index] !== "valid";
-    if (best === undefined || score > best.score || winsTie) best = { index, score };
-  }
+  const sign = isHigherBetter ? 1 : -1;
+  const [best] = outcomes
+    .flatMap(({ estimate, isLowerBound, range, long }, index) =>
+      estimate === undefined || isLowerBound || range !== undefined
+        ? []
+        : { index, value: estimate.value, longValue: long?.value ?? estimate.value },
+    )
+    .sort(
+      (a, b) =>
+        sign * (b.value - a.value) ||
+        sign * (b.longValue - a.longValue) ||
+        Number(verdicts[b.index] === "valid") - Number(verdicts[a.index] === "valid"),
+    );
   return best?.index;
 }
 

@@ -206,6 +206,10 @@ function formatLoad(low: number, high: number, { rate, hasClosedLoop }: GrowthPl
 /** Such as "in 4.2 to 5.1 months, at 150 to 163 req/s". */
 function formatLimit({ plan, growth }: Projection, { low, high }: LoadBounds): string {
   const load = `at ${formatLoad(low, high, plan)}`;
+  if (high < 1 && low > 0 && growth !== undefined && growth.rate < 0) {
+    const [from, to] = [high, low].map((factor) => periodsUntil(factor, growth).toFixed(1));
+    return `already, ${load}, to which the load falls in ${formatRange(from!, to!)} ${growth.period}s`;
+  }
   if (high <= 1) return `already, ${load}`;
   if (growth === undefined) return load;
   if (growth.rate > 0) return `${formatWhen(low, high, growth)}, ${load}`;

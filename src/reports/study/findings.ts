@@ -157,7 +157,7 @@ export function flawOf({ verdict, runs, served }: CandidateResult): string {
   if (verdict === "invalid") return " (misses a requirement)";
   const least = Math.min(...served);
   if (least < 0.5)
-    return ` (in one quality scenario, it serves only ${formatPercent(least, 0)} as many requests as the best, over the whole run)`;
+    return ` (serves ${formatPercent(least, 0)} as many requests as the best over the whole run of one quality scenario)`;
   return violated.length === 0 ? "" : ` (violates ${formatList(violated)})`;
 }
 
@@ -248,7 +248,7 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
       missed: () =>
         isBinary(column)
           ? `With seed ${worst + 1}, ${evidence!.replace("metric(recovered) is 0", "the system does not recover")}.`
-          : `${outcome.estimate === undefined ? "It has" : "The mean of all seeds is"} ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
+          : `${outcome.estimate === undefined ? "It has" : outcome.estimate.value === Infinity ? "It is" : "The mean of all seeds is"} ${measured}${reason === undefined ? "" : `: ${reason}`}.`,
       borderline: () =>
         `It is ${measured}, ${outcome.estimate?.value === Infinity ? "but other runs meet" : "within the noise of"} the limit. More seeds or longer runs may decide it.`,
       unknown: () => `${outcome.reason ?? evidence!}.`.replace(/^metric\(.*?\) is unknown: /, ""),

@@ -133,7 +133,12 @@ function ratingsOf(result: StudyResult, at: number): Map<CandidateResult, Rating
   const rivals = contendersOf(result)
     .map(({ outcomes }) => outcomes[at]!)
     .filter(isKnown);
-  const [best] = rivals.toSorted((a, b) => scoreOf(b.estimate!.value) - scoreOf(a.estimate!.value));
+  const [best] = rivals.toSorted(
+    (a, b) =>
+      scoreOf(b.estimate!.value) - scoreOf(a.estimate!.value) ||
+      scoreOf(b.long?.value) - scoreOf(a.long?.value) ||
+      0,
+  );
   // The best of the normal runs need not be the best in long ones.
   const challengers = rivals.filter((one) => compareOutcomes(column, best!, one, confidence).isContradicted);
   const ratingOf = ({ outcomes, verdict, served }: CandidateResult): Rating => {

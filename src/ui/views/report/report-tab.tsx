@@ -41,6 +41,12 @@ import "./report-tab.css";
 /** The user's edited reports, by a hash of the scenario's text, the seed, the format and its options. */
 const useDrafts = createPersistedStore<Readonly<Record<string, unknown>>>("lightcone-report-drafts", {});
 
+/** The key of the latest draft of each scenario and format, which finds a draft again after the scenario changes. */
+const useLatestDrafts = createPersistedStore<Readonly<Record<string, unknown>>>(
+  "lightcone-report-latest",
+  {},
+);
+
 const NOT_STARTED: ReportProgress = {};
 
 /** Shows a report on the open run, which the user can edit and download. */
@@ -99,7 +105,7 @@ function ChosenReport({ info }: { readonly info: RunInfo }): ReactNode {
           )}
         </div>
       ) : (
-        <Draft key={key} draftKey={key} report={written} />
+        <Draft key={key} draftKey={key} subject={`${format.name} ${info.title}`} report={written} />
       )}
     </>
   );
@@ -162,20 +168,25 @@ function Chooser({ format, options }: Choice): ReactNode {
 
 function Draft({
   draftKey,
+  subject,
   report,
 }: {
   readonly draftKey: string;
+  readonly subject: string;
   readonly report: WrittenReport;
 }): ReactNode {
   const [isEditing, setEditing] = useState(false);
   const [discarded, setDiscarded] = useState<string>();
   const draft = useDrafts((drafts) => drafts[draftKey]);
   const markdown = typeof draft === "string" ? draft : report.markdown;
+  const latestKey = useLatestDrafts((keys) => keys[subject]);
+  const earlier = useDrafts((drafts) => (typeof latestKey === "string" ? drafts[latestKey] : undefined));
   const edited = { ...report, markdown };
   const pictures = useMemo(() => picturesOf(report), [report]);
   const save = (text: string): void => {
     setDiscarded(undefined);
     useDrafts.setState({ [draftKey]: text });
+    useLatestDrafts.setState({ [subject]: draftKey });
   };
   const discard = (): void => {
     setDiscarded(markdown);
@@ -196,6 +207,19 @@ function Draft({
         {markdown !== report.markdown && <TextButton onClick={discard}>Discard edits</TextButton>}
         {discarded !== undefined && <TextButton onClick={() => save(discarded)}>Restore edits</TextButton>}
       </div>
+      {markdown !== report.markdown ? (
+        <p className="second">Your edits are in this browser and in downloads, but not in shared links.</p>
+      ) : (
+        typeof earlier === "string" &&
+        latestKey !== draftKey && (
+          <p className="second actions">
+            You edited this report for another version of the scenario. This is a new draft.
+            <CopyButton className="outline" text={earlier} itemName="earlier report">
+              Copy your earlier text
+            </CopyButton>
+          </p>
+        )
+      )}
       {isEditing ? (
         <textarea
           aria-label="Report in Markdown"
