@@ -41,6 +41,12 @@ it("prints the scenario, with the settings that the user states", async () => {
   expect(out).toMatch(/rate: [12](?:\.\d+)?\/s # measured: 40 requests in [\d.]+ s\n/);
 });
 
+it("warns about a stated value that has no effect", async () => {
+  const flags = ["--no-rank", "--set", "services.db.cancellable=true"];
+  const { err } = await run("import", write("spans.txt", SPANS), ...flags);
+  expect(err).toMatch(/! .*cancellable.* has no effect/);
+});
+
 it.each([
   [["notes.txt"], "found no spans"],
   [["missing.json"], "missing.json"],

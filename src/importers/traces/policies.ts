@@ -513,7 +513,7 @@ function retryOf(
     (isExact
       ? measured(
           most,
-          `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}`,
+          `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}${most > 1 && !retried.has("timeout") ? ", unless a time limit ended the retries" : ""}`,
         )
       : unknownAttemptsOf(calls, chains.length / calls, most, ended.length + cut.size === 0));
   const retry: Findings = new Map([["maxAttempts", maxAttempts]]);

@@ -68,7 +68,7 @@ export function refineCalls({ services, toleranceUs, notes, repeats }: CallGraph
   const hidden = services.flatMap(describeAbandoned);
   if (hidden.length > 0)
     notes.push(
-      `Spans report success for requests that their callers had abandoned: ${formatList(hidden)}. They count as timeouts.`,
+      `Spans report no error for requests that their callers had abandoned: ${formatList(hidden)}. They count as timeouts.`,
     );
   for (const note of describeGaps(services)) notes.push(note);
   const background = endpointsOf(services).flatMap((endpoint) => markBackground(endpoint, toleranceUs));

@@ -150,7 +150,7 @@ function describeShortfall(system: ImportedSystem, simulated: readonly EndpointT
   });
   return short.length === 0
     ? undefined
-    : `The scenario contradicts the recording, so do not rely on its predictions. It completes fewer requests than the real system did in ${formatList(short)}. Possible causes are missing spans, a limit that is too low, an error rate that is too high, waits in the service times, a deadlock in a cycle of calls, and a recorded load above the capacity.`;
+    : `The scenario contradicts the recording, so do not rely on its predictions. It completes fewer requests than the real system did in ${formatList(short)}. Possible causes are missing spans, a limit that is too low, an error rate that is too high, waits in the service times, a deadlock in a cycle of calls, abandoned requests that the real system cancels (see \`cancellable\`), and a recorded load above the capacity.`;
 }
 
 /**

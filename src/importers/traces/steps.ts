@@ -249,7 +249,7 @@ class StepBuilder {
     if (early.length > MIN_OVERLAP * this.#samples.length) this.caveats.add(QUORUM);
     const retried = this.#samples.filter(({ calls }) => calls.some(({ retry }) => retry !== undefined));
     if (2 * retried.filter(repeatsOtherCalls).length > retried.length)
-      this.caveats.add("a retry repeats several calls, but the scenario retries only the one that failed");
+      this.caveats.add("a retry repeats several calls, and the scenario retries only the one that failed");
     const stepsOf = (): Step[] => [...this.#sequenceOf(stages), ...this.#work(tailsUs, 1, true)];
     const steps = stepsOf();
     const leftoverUs = this.#leftoverUs;

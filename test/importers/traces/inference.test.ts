@@ -225,7 +225,7 @@ describe("timeouts and retries", () => {
       retry: { maxAttempts: 3, initialBackoff: "50ms", jitter: "100%", multiplier: 2 },
     });
     expect(at(STEPS)).toEqual(["db"]);
-    expect(notes).toContain("Spans report success for requests that their callers had abandoned: 60 of db");
+    expect(notes).toContain("Spans report no error for requests that their callers had abandoned: 60 of db");
   });
 
   it("marks attempts that no call used up as a lower bound", async () => {

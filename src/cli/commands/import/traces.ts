@@ -24,7 +24,15 @@ import {
   withAnswer,
   type ImportedSystem,
 } from "../../../importers/index.ts";
-import { parsePath, parseScenario, type RunResult, type Scenario } from "../../../scenario/index.ts";
+import {
+  assumedSettingsOf,
+  describeAssumptions,
+  parsePath,
+  parseScenario,
+  warningsOf,
+  type RunResult,
+  type Scenario,
+} from "../../../scenario/index.ts";
 import { executeExperiment, type ExecutionOutcome } from "../../execution/run-experiment.ts";
 import { withPrompts } from "../../input/prompts.ts";
 import type { ExecutorFlags } from "../../options/experiment-options.ts";
@@ -66,8 +74,16 @@ export async function importSystem(
   let system = await read(files, flags.samplingRate);
   if (system === undefined) return undefined;
   print(system.summary, ...system.notes.map((note) => `  ! ${note}`));
-  valueOf(parse(system, "the imported scenario"));
+  const known = new Set(warningsOf(valueOf(parse(system, "the imported scenario"))));
+  const printNewWarnings = (answered: ImportedSystem): void => {
+    const scenario = valueOf(parse(answered, "--set"));
+    // The assumptions have their own section.
+    const listed = describeAssumptions(assumedSettingsOf(scenario));
+    for (const warning of warningsOf(scenario))
+      if (!known.has(warning) && !listed.includes(warning)) print(`  ! ${warning}`);
+  };
   for (const [setting, text] of flags.set) system = valueOf(answer(system, setting, text, "--set"));
+  printNewWarnings(system);
   let fit = await compare(system, flags);
   if (fit === undefined) return undefined;
   print(...fit.lines);
@@ -77,6 +93,7 @@ export async function importSystem(
   const answered = ranking && flags.input && process.stdin.isTTY ? await ask(system, ranking) : system;
   if (answered === undefined) return undefined;
   if (answered !== system) {
+    printNewWarnings(answered);
     const refit = await compare(answered, flags);
     print(...(refit?.lines ?? []));
     [fit, ranking] = [refit ?? fit, refit && (await rank(answered, flags))];
