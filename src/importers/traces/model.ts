@@ -666,7 +666,7 @@ class ModelBuilder {
       const timed = endpoint.requests.filter((one) => limit.overlong?.has(one) !== true);
       const { requests: holding, removedUs } =
         offsetUs < 0 ? withoutOuterWork(timed, -offsetUs) : { requests: timed, removedUs: 0 };
-      const { steps, samples, caveats } = inferSteps(
+      const { steps, evidence, caveats } = inferSteps(
         { ...endpoint, requests: holding },
         { ...context, held: isLock ? { pool: pool! } : undefined },
       );
@@ -696,7 +696,6 @@ class ModelBuilder {
       ];
       const doubt = this.#doubtAboutWork(endpoint, queue ?? limit);
       const own = doubt === undefined ? noted : [doubt, ...noted];
-      const evidence = pluralize(samples, "request");
       sectionOf(findings, "endpoints").set(
         this.#names.get(endpoint)!,
         own.length === 0

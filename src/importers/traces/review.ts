@@ -207,7 +207,9 @@ export function compareLatencies(
     (rows.some((row) => row.includes("unknown", 1))
       ? " A measured p99 is unknown with under 100 requests, or if timeouts cut over 1% of them short."
       : "") +
-    (rows.some((row) => row.includes("none", 1)) ? ' With "none", no simulated request succeeded.' : "") +
+    (rows.some((row) => row.includes("none", 1))
+      ? ` With "none", no request succeeded within the simulated ${formatTime(1e6 * comparedSecondsOf(system))}.`
+      : "") +
     (rows.some((row) => row.some((cell) => cell.endsWith("*"))) ? " * Too few requests to judge." : "");
   const misfit =
     system.overload === undefined

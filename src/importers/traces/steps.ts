@@ -2,8 +2,10 @@
 import {
   addToGroup,
   formatPercent,
+  groupDigits,
   mean,
   percentile,
+  pluralize,
   pow,
   reachable,
   standardDeviation,
@@ -111,8 +113,8 @@ const toProbability = (fraction: number): string =>
 
 export interface InferredSteps {
   readonly steps: Step[];
-  /** The number of requests that they were measured from. */
-  readonly samples: number;
+  /** A phrase on the requests that they were measured from. */
+  readonly evidence: string;
   /** Phrases on what the steps do not reproduce. */
   readonly caveats: readonly string[];
 }
@@ -156,7 +158,7 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
     const steps = leafSteps(finished, finished === calm ? [] : censored.map(workOf), errorRate);
     return {
       steps: steps.with(steps.length - 1, { ...steps.at(-1)!, ...context.held }),
-      samples: finished.length,
+      evidence: pluralize(finished.length, "request"),
       caveats,
     };
   }
@@ -176,7 +178,8 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
     const failsFirst = 2 * failed.filter(({ calls }) => calls.length === 0).length > failed.length;
     steps.splice(failsFirst ? 0 : steps.length, 0, { errorRate });
   }
-  return { steps, samples: samples.length, caveats: [...caveats, ...builder.caveats] };
+  const evidence = `${stride > 1 ? `${groupDigits(samples.length)} of ` : ""}${pluralize(complete.length, "request")}`;
+  return { steps, evidence, caveats: [...caveats, ...builder.caveats] };
 }
 
 /** If callers abandon a larger fraction of the requests, the longest service times are a guess. */
