@@ -1,7 +1,7 @@
 lightcone: 2
 title: Monolith or services for a checkout
 concept: services
-summary: A monolith is faster and cheaper. Separate services keep the catalog available while the payment provider is slow.
+summary: A monolith is faster and cheaper, and a bulkhead shields it from a slow payment provider. Only separate services keep the catalog available when the checkout crashes.
 keywords: [monolith or microservices, fault isolation, bulkhead, trade-off study]
 prices: { replicaHour: { provider: 0, default: 0.10 } }
 services:
@@ -29,25 +29,21 @@ study:
     monolith:
       description: One service handles both endpoints with the same threads.
     monolith with bulkhead:
-      description: At most five of each replica's eight threads can wait for the payment provider.
-      services.shop.policy.bulkhead: { maxConcurrent: 5, queueSize: 0 }
+      description: The bulkhead lets at most seven of each replica's eight threads wait for the payment provider.
+      services.shop.policy.bulkhead: { maxConcurrent: 7, queueSize: 0 }
     services:
-      description: A nonblocking gateway forwards to a catalog service and an order service.
-      services.shop:
+      description: The catalog becomes its own service, and a gateway forwards each request. That takes six replicas instead of two.
+      clients.users.calls: gateway
+      services.gateway:
         replicas: 2
         concurrency: 8
         blocking: false
         policy: { timeout: 2s }
         endpoints:
           browse: [{ serviceTime: 500us }, catalog]
-          checkout: [{ serviceTime: 500us }, orders]
+          checkout: [{ serviceTime: 500us }, shop]
       services.catalog: { replicas: 2, concurrency: 8, serviceTime: exponential(5ms) }
-      services.orders:
-        replicas: 2
-        concurrency: 8
-        serviceTime: exponential(10ms)
-        calls: provider
-        policy: { timeout: 2s }
+      services.shop.endpoints: { checkout: [{ serviceTime: exponential(10ms) }, provider] }
   scenarios:
     normal:
       require: metric(availability) > 99.5%
@@ -56,6 +52,10 @@ study:
       description: The payment provider takes 1.5 s longer from 5 s to 15 s.
       faults: [{ at: 5s, slow-link: [provider, all], add: 1500ms, for: 10s }]
       require: metric(availability endpoint browse from 5s to 15s) > 99%
+    checkout crash:
+      description: A bug in the checkout crashes every replica that runs it, from 5 s to 10 s.
+      faults: [{ at: 5s, crash: shop, for: 5s }]
+      require: metric(availability endpoint browse from 5s to 10s) > 99%
     sale:
       description: The load triples.
       with: { rate: 450/s }

@@ -42,11 +42,11 @@ study:
       services.db.shards: { count: 3 }
   scenarios:
     growth:
-      description: Three times today's load.
+      description: Three times today's 200 requests per second.
       with: { rate: 600/s }
       require: metric(latency p99 from 4s to 9s) < 100ms
       minimize: stale-reads
     write-heavy:
-      description: The same load, with 60% writes.
+      description: Three times today's load, with 60% writes. No requirement covers this case.
       with: { rate: 600/s, clients.users.mix: { read: 40, write: 60 } }
       maximize: availability from 4s to 9s

@@ -23,7 +23,7 @@ network:
   latency: lognormal(1ms, 0.3)
   regions: { east: [db1], west: [db2] }
   links:
-    - { between: [east, west], latency: "lognormal(35ms, 0.1)" }
+    - { between: [east, west], latency: "lognormal(35ms, 0.1)", fifo: true }
     - { between: [users, west], latency: "lognormal(35ms, 0.1)" }
 run: { until: 12s }
 params:

@@ -11,6 +11,8 @@ it.each([
   [88, 12, 0, "suspect"],
   [80, 20, 20, "normal"],
   [0, 100, 60, "missed"],
+  [0, 4, 0, "suspect"],
+  [0, 5, 0, "missed"],
   // 0.9^29 is the first power below 5%.
   [28, 0, 0, "untested"],
   [29, 0, 0, "normal"],
@@ -18,7 +20,7 @@ it.each([
   expect(judgeFinalSlo({ good, bad }, 0.9, { good: 100 - usual, bad: usual })).toBe(verdict);
 });
 
-it("tells a study that requests which hang beyond the latency threshold still use the budget", async () => {
+it("counts requests that hang beyond the latency threshold against the budget in a study", async () => {
   await loadPrograms();
   const text = `lightcone: 2
 title: Test

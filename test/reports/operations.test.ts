@@ -30,7 +30,9 @@ describe("capacity", () => {
   it("ends the saturation range at a hard limit, and says when a shrinking load falls to it", async () => {
     const text = await textOf("capacity", small(API, users("20/s")), "-10%/month");
     // 2 slots of 200 ms carry 10 req/s, and ln(10 / 20) / ln 0.9 = 6.58.
-    expect(text).toMatch(/api saturates already, at \S+ to 10 req\/s, to which the load falls in 6\.6 to/);
+    expect(text).toMatch(
+      /api saturates already, at \S+ to 10 req\/s \(the load falls to that level in 6\.6 to/,
+    );
   });
 
   it("does not confirm an SLO with runs that have no requests", async () => {
@@ -192,7 +194,7 @@ run: { until: 2s }`,
       expect(text).toContain("utilizations can be much too low");
     });
 
-    it("gives a lower bound if it belongs to a step", async () => {
+    it("gives a lower bound if the cache is set on a step", async () => {
       const text = await textOf(
         "capacity",
         `services:

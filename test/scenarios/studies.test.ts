@@ -30,19 +30,21 @@ test("synchronous replication trades write latency and availability for durabili
   const { low, high } = cell("asynchronous", "region loss").criteria[0]!.estimate!;
   expect([low! < 25, high! > 25]).toEqual([true, true]);
   expect(mean("asynchronous", "normal")).toBeLessThan(10);
-  expect(mean("synchronous", "normal") / 70).toBeCloseTo(2, 0);
+  // One round trip of about 70 ms, at its 99th percentile.
+  expect(mean("synchronous", "normal") / 70).toBeCloseTo(1.25, 1);
   expect(mean("synchronous", "standby loss")).toBeLessThan(0.9);
-  expect(["asynchronous", "synchronous"].flatMap((name) => cell(name, "normal").criteria[1]!.versusBest?.order ?? [])).toEqual(["noise"]);
+  expect(["asynchronous", "synchronous"].flatMap((name) => cell(name, "normal").criteria[1]!.versusBest?.order ?? [])).toEqual(["same"]);
   expect(tradeOffPoints).toHaveLength(1);
   expect(sensitivityPoints[0]!.effects[0]!.elasticity!.value).toBeCloseTo(1, 1);
 });
 
-test("only separate services survive both a slow provider and a sale", async () => {
+test("only separate services survive both a slow provider and a crash of the checkout", async () => {
   const { verdict, risks, mean } = await load("checkout");
   expect(verdict).toBe("valid");
   expect(risks.map(({ candidate, text }) => [candidate, /"(.*?)"/.exec(text)![1]])).toEqual([
     ["monolith", "slow provider"],
-    ["monolith with bulkhead", "sale"],
+    ["monolith", "checkout crash"],
+    ["monolith with bulkhead", "checkout crash"],
   ]);
   expect(mean("services", "normal", 2) / mean("monolith with bulkhead", "normal", 2)).toBeCloseTo(3, 6);
   expect(mean("services", "normal", 1)).toBeGreaterThan(mean("monolith", "normal", 1));
@@ -85,11 +87,10 @@ async function figureOf(name: string) {
 }
 
 test("the figure shows which candidates meet the requirements, what each gives up, and which are dominated", async () => {
-  // The bulkhead rejects so few requests at the normal load that only the long runs show it.
   expect(await figureOf("checkout")).toEqual([
     ["Meets every requirement", "services (chosen)", ["worse latency in normal", "worse cost in normal"]],
-    ["Misses a requirement", "monolith", ["missed availability in slow provider"]],
-    ["Misses a requirement", "monolith with bulkhead", ["unranked availability in normal", "missed availability in sale"]],
+    ["Misses a requirement", "monolith", ["missed availability in slow provider", "missed availability in checkout crash"]],
+    ["Misses a requirement", "monolith with bulkhead", ["missed availability in checkout crash", "worse availability in sale"]],
   ]);
   const scaling = await figureOf("read-scaling");
   // One database is cheaper than the cache, and has no stale reads, but only because it serves nothing.

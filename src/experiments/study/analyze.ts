@@ -156,9 +156,9 @@ export function analyzeStudy(
   const dominates = (one: number, other: number): boolean =>
     areComparable(plan, one, other) &&
     !isUnsettled[one]! &&
+    !isUnsettled[other]! &&
     // A design that falls further and further behind is not better than one that keeps up.
     (!isFallingBehind(one) || isFallingBehind(other)) &&
-    !isUnsettled[other]! &&
     // Nor is one that looks fast, cheap or consistent because it does less work.
     served[one]!.every((rate, scenario) => rate >= (1 - MIN_EFFECT) * served[other]![scenario]!) &&
     checks[other]!.every((own, scenario) =>

@@ -208,7 +208,7 @@ function formatLimit({ plan, growth }: Projection, { low, high }: LoadBounds): s
   const load = `at ${formatLoad(low, high, plan)}`;
   if (high < 1 && low > 0 && growth !== undefined && growth.rate < 0) {
     const [from, to] = [high, low].map((factor) => periodsUntil(factor, growth).toFixed(1));
-    return `already, ${load}, to which the load falls in ${formatRange(from!, to!)} ${growth.period}s`;
+    return `already, ${load} (the load falls to that level in ${formatRange(from!, to!)} ${growth.period}s)`;
   }
   if (high <= 1) return `already, ${load}`;
   if (growth === undefined) return load;

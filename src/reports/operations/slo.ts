@@ -262,7 +262,7 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
     );
     // Steady errors make the last requests of any run bad by chance, so the excess must then be significant.
     const isStillBad = final === "missed" || (final === "suspect" && controls.every(({ bad }) => bad === 0));
-    // They also make most recoveries inconclusive, so that verdict then counts only if the incident has not yet shown.
+    // With steady errors, most recovery verdicts are inconclusive. Ignore that once the incident has added bad requests.
     const [bad, usualBad] = [own, controls].map((some) => sum(some.map((one) => one.bad))) as [
       number,
       number,

@@ -116,7 +116,7 @@ function conclude(
   const subject =
     passing.length === candidates.length
       ? "All candidates"
-      : `${open.length === 0 ? "Only " : ""}${listOf(passing)}`;
+      : `${open.length === 0 && 2 * passing.length <= candidates.length ? "Only " : ""}${listOf(passing)}`;
   return {
     verdict: "valid",
     headline: `${subject} ${passing.length === 1 ? "meets" : "meet"} every requirement.${undecided}`,

@@ -45,7 +45,7 @@ export const studyTerms: readonly Term[] = [
     names: ["sensitivity point"],
     description:
       "A design decision or setting that significantly affects a criterion, such as the effect of the number of replicas on latency.",
-    lesson: "studies/read-scaling",
+    lesson: "studies/replication",
   },
   {
     names: ["trade-off point"],
