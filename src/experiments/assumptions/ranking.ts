@@ -187,7 +187,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       `the capacity is ${this.#capacityOf(one)}${knowsRecovery ? `, and the recovery threshold is ${this.#thresholdOf(one)}` : ""}`;
     const scope =
       this.#plan.stalled === undefined
-        ? "The recovery threshold was not searched, because the runs would take too long."
+        ? "The search for the recovery threshold was skipped, because the runs would take too long."
         : knowsRecovery
           ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of the service "${this.#plan.stalled}". This quick search can be off by 10 to 20%.`
           : `The recovery threshold is unknown: no load gave a healthy run after a stall of ${this.#plan.stalled}.`;
@@ -213,7 +213,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       ...(ranges.length === 0
         ? []
         : [
-            `The alternatives that were tried give ${ranges.join(" and ")}. The evidence allows other values too.`,
+            `The alternatives that were tried, alone or combined, give ${ranges.join(" and ")}. The evidence allows other values too.`,
           ]),
       scope,
       ...(this.#plan.omitted.length === 0

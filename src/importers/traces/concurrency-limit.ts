@@ -232,7 +232,7 @@ function hasHiddenWaits(
   );
 }
 
-/** Returns the least whole number from `low` to `high` that passes a test, which `high` and all above the result pass. */
+/** Returns the smallest integer in [low, high] that passes a test. The test must be monotonic, and `high` must pass. */
 function leastPassing(low: number, high: number, passes: (value: number) => boolean): number {
   return low + countLeading(high - low, (index) => !passes(low + index));
 }

@@ -21,7 +21,7 @@ const GZIP_WINDOW_BITS = 15 + 16;
 const PIECE_BYTES = 1 << 16;
 
 /** Decodes UTF-8 text, and calls `onText` with each piece up to the point at which any damage is detected. */
-export async function decodeText(
+export async function decodeStream(
   chunks: AsyncIterable<Uint8Array>,
   onText: (text: string) => void,
 ): Promise<Integrity> {

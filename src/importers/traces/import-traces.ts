@@ -8,7 +8,7 @@ import {
   type InputError,
   type Result,
 } from "../../base/index.ts";
-import { decodeText } from "./decode-text.ts";
+import { decodeStream } from "./decode-text.ts";
 import {
   applyManifests,
   isManifest,
@@ -100,7 +100,7 @@ async function readFiles(
   for (const { name, chunks } of files) {
     const reader = new SpanReader(table);
     let manifest: string | false | undefined;
-    const integrity = await decodeText(counted(chunks), (text) => {
+    const integrity = await decodeStream(counted(chunks), (text) => {
       if (text !== "") manifest ??= isManifest(text) && "";
       if (manifest === false) reader.push(text);
       else if (manifest !== undefined && manifest.length <= MAX_MANIFEST_LENGTH) manifest += text;

@@ -25,7 +25,7 @@ export interface Load {
   readonly isEvenlySpaced: boolean;
   /** Whether the number of requests in flight stays in a narrow range. A queue of independent arrivals drains or grows. */
   readonly isBounded: boolean;
-  /** Set if the backlog grows throughout the recording, to the times from its start to its last arrival and last response. */
+  /** The times of the last arrival and the last response, from the start. Undefined unless the backlog grows throughout. */
   readonly overload: { readonly arrivalsUs: number; readonly responsesUs: number } | undefined;
   /** The number of requests that one traced request stands for, by the sampling rate of its trace. */
   readonly weightOf: (request: Request) => number;
@@ -154,7 +154,7 @@ export function inferLoad(
   const isChanging = hasRate && findRateRange(recording, fromUs, toUs) !== undefined;
   if ((isChanging || variation > BURSTY_VARIATION) && !isDamaged)
     notes.push(
-      "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so it can queue less than the recorded system did.",
+      "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so its queues can differ from those of the recorded system.",
     );
   const isRecorded = ({ startUs }: Request): boolean => startUs >= fromUs && startUs <= toUs;
   const recordedTotal = sum(recording.map(weightOf));

@@ -9,6 +9,7 @@ import {
   standardDeviation,
   sum,
 } from "../../base/index.ts";
+import { Z } from "./concurrency-limit.ts";
 import { formatMeasured } from "./distribution.ts";
 import { callsOf, rootOf, type Endpoint, type Request } from "./requests.ts";
 import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
@@ -99,11 +100,20 @@ export function surpriseOf(failures: number, count: number, rate: number): numbe
   return termOf(failures, count * rate) + termOf(count - failures, count * (1 - rate));
 }
 
+/** Returns whether some indexes below `count` form fewer runs than chance explains (Wald and Wolfowitz 1940). */
+function areClustered(indexes: readonly number[], count: number): boolean {
+  const own = indexes.filter((index, at) => index - 1 !== indexes[at - 1]).length;
+  const runs = 2 * own + 1 - Number(indexes[0] === 0) - Number(indexes.at(-1) === count - 1);
+  const expected = 1 + (2 * indexes.length * (count - indexes.length)) / count;
+  return runs < expected - Z * Math.sqrt(((expected - 1) * (expected - 2)) / (count - 1));
+}
+
 /** Marks the requests of a service that arrived during an outage, and returns their number. */
 export function markOutages(requests: readonly Request[]): number {
   if (requests.every(({ outcome }) => outcome === "ok")) return 0;
   const sorted = requests.filter((one) => !isCausedByShedding(one)).sort((a, b) => a.sentUs - b.sentUs);
   const failures = [...sorted.keys()].filter((at) => sorted[at]!.outcome !== "ok");
+  if (failures.length >= STEADY_FAILURES * sorted.length && !areClustered(failures, sorted.length)) return 0;
   /** `from` and `to` are indexes of `failures`. */
   const bursts: { fromUs: number; toUs: number; from: number; to: number; kind: "error" | "timeout" }[] = [];
   for (const [index, at] of failures.entries()) {
@@ -665,7 +675,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
     if (index > 0 && growth === undefined) return true;
     const longestUs = backoffUs * Math.min(pow(multiplier, index), isCapped ? lastGrowth : Infinity);
     const all = group.toSorted((a, b) => a.atUs - b.atUs).map(({ us }) => us);
-    // The latest waits show a change too late in the recording to affect the quantiles of all.
+    // Also test the latest waits alone, because a late change hardly affects the overall quantiles.
     return [all, all.slice(-2 * MIN_BACKOFFS)].every((some) =>
       isUniform(sortedOf(some), (hasJitter ? lowest : 1) * longestUs, longestUs),
     );

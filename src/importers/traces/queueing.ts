@@ -143,7 +143,7 @@ interface Part {
 
 /** A span can be a stream, or have a wrong end, if it is this many times as long as the 99th percentile. */
 const OVERLONG = 3;
-/** The fraction of a service's busy time that can bypass its slots, and still use them in the scenario. */
+/** If at most this fraction of a service's busy time bypasses its slots, the scenario ignores the bypass. */
 const MAX_BYPASS = 0.02;
 /** The number of the busiest endpoints that are tried with a queue of their own. */
 const MAX_QUEUES = 8;

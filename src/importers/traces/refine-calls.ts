@@ -63,7 +63,7 @@ export function refineCalls({ services, toleranceUs, notes, repeats }: CallGraph
   });
   if (paused.length > 0)
     notes.push(
-      `The traces include a pause, in which no request ended, of ${formatList(paused)}. The stalled requests do not count toward service times or limits. If such pauses are usual, add a \`pause\` fault.`,
+      `The traces include a pause of ${formatList(paused)}, during which no request ended. The stalled requests do not count toward service times or limits. If such pauses are usual, add a \`pause\` fault.`,
     );
   const hidden = services.flatMap(describeAbandoned);
   if (hidden.length > 0)

@@ -11,11 +11,11 @@ import {
   standardDeviation,
   sum,
 } from "../../base/index.ts";
-import { peakOverlap } from "./concurrency-limit.ts";
+import { peakOverlap, Z } from "./concurrency-limit.ts";
 import { fitDistribution } from "./distribution.ts";
 import { endsAtTimeout, lastAttemptOf, sortedOf } from "./policies.ts";
 import { leadEndOf } from "./queueing.ts";
-import type { Endpoint, Request, Service } from "./requests.ts";
+import { callsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 
 /** A step in the scenario format. */
 export type Step = string | Readonly<Record<string, unknown>>;
@@ -143,18 +143,17 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   );
   const censored = calm.filter((one) => endsAtTimeout(one));
   const caveats = censored.length > MAX_CENSORED * calm.length ? [CENSORED] : [];
-  const tried = requests.filter(
-    (one) =>
-      (one.outage === undefined || calm === timed) &&
-      one.outcome !== "timeout" &&
-      !(one.hasFailed && hasFailedCall(one)),
+  const ended = requests.filter(
+    (one) => (one.outage === undefined || calm === timed) && one.outcome !== "timeout",
   );
-  const failed = tried.filter(({ hasFailed }) => hasFailed);
-  const errorRate =
-    failed.length === 0
-      ? undefined
-      : toProbability(sum(failed.map(context.weightOf)) / sum(tried.map(context.weightOf)));
-  if (timed.every(({ calls }) => calls.length === 0)) {
+  const outcomes: Outcomes = {
+    succeeded: ended.filter(({ hasFailed }) => !hasFailed),
+    failed: ended.filter((one) => one.hasFailed && !hasFailedCall(one)),
+    aborted: ended.filter((one) => one.hasFailed && hasFailedCall(one)),
+  };
+  if (endpoint.requests.every(({ calls }) => calls.length === 0)) {
+    const rate = sum(outcomes.failed.map(context.weightOf)) / sum(ended.map(context.weightOf));
+    const errorRate = rate > 0 ? toProbability(rate) : undefined;
     const steps = leafSteps(finished, finished === calm ? [] : censored.map(workOf), errorRate);
     return {
       steps: steps.with(steps.length - 1, { ...steps.at(-1)!, ...context.held }),
@@ -168,15 +167,11 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   );
   const stride = Math.ceil(complete.length / MAX_SAMPLES);
   const samples = complete.filter((_, at) => at % stride === 0);
-  const builder = new StepBuilder(samples, requests, context);
+  const builder = new StepBuilder(samples, endpoint.requests, outcomes, context);
   const steps = builder.build();
   if (context.held !== undefined) {
     const heldUs = samples.map((request) => Math.max(0, leadEndOf(request) - beginOf(request)));
     steps.unshift({ serviceTime: fitDistribution(heldUs), ...context.held });
-  }
-  if (errorRate !== undefined) {
-    const failsFirst = 2 * failed.filter(({ calls }) => calls.length === 0).length > failed.length;
-    steps.splice(failsFirst ? 0 : steps.length, 0, { errorRate });
   }
   const evidence = `${stride > 1 ? `${groupDigits(samples.length)} of ` : ""}${pluralize(complete.length, "request")}`;
   return { steps, evidence, caveats: [...caveats, ...builder.caveats] };
@@ -216,6 +211,20 @@ function leafSteps(
   ];
 }
 
+/** The requests of an endpoint that ended in normal operation. */
+interface Outcomes {
+  readonly succeeded: readonly Request[];
+  /** Those that failed although their calls succeeded. */
+  readonly failed: readonly Request[];
+  /** Those that failed after a call had failed. */
+  readonly aborted: readonly Request[];
+}
+
+/** Up to this many failed requests per successful one hardly change the load, wherever they fail. */
+const MAX_AMBIGUOUS = 0.05;
+/** A smaller fraction of an endpoint's failures gets no step of its own. */
+const MIN_FAILURE_SHARE = 0.1;
+
 class StepBuilder {
   readonly caveats = new Set<string>();
   readonly #samples: readonly Request[];
@@ -227,7 +236,21 @@ class StepBuilder {
   /** The stage that runs only if the one before it has failed, by that one. */
   readonly #fallbacks = new Map<Stage, Stage>();
 
-  constructor(samples: readonly Request[], all: readonly Request[], context: StepContext) {
+  readonly #outcomes: Outcomes;
+  /** The requests that a call of each group has failed. */
+  #aborted = new Map<Group | undefined, Request[]>();
+  /** The calls to targets that no sample calls, such as compensations, by their target. */
+  #unsampled = new Map<Endpoint, Request[]>();
+  /** The calls that a fallback accounts for. */
+  readonly #placed = new Set<Request>();
+
+  constructor(
+    samples: readonly Request[],
+    all: readonly Request[],
+    outcomes: Outcomes,
+    context: StepContext,
+  ) {
+    this.#outcomes = outcomes;
     this.#samples = samples;
     this.#all = all;
     this.#context = context;
@@ -239,12 +262,27 @@ class StepBuilder {
     for (const calls of grouped) this.#compare(calls);
     const groups = [...new Set(grouped.flatMap((calls) => [...calls.keys()]))];
     const stages = sequenceOf(groups, this.caveats);
+    const sampled = new Set(groups.map(({ example }) => example.endpoint));
+    this.#unsampled = Map.groupBy(
+      callsOf(this.#all).filter(({ endpoint }) => !sampled.has(endpoint)),
+      ({ endpoint }) => endpoint,
+    );
     const tailsUs = this.#samples.map((request, at) => {
       this.#measureLoops(request, grouped[at]!);
       const fromUs = this.#context.held === undefined ? beginOf(request) : leadEndOf(request);
       return Math.max(0, request.endUs - this.#measure(stages, grouped[at]!, fromUs));
     });
     this.#findDependencies(groups, stages, grouped);
+    const groupsByTarget = Map.groupBy(groups, ({ example }) => example.endpoint);
+    // Of several failed calls, the cause is the one whose failures successful requests have least often.
+    const toleranceOf = ({ failedIn, counts }: Group): number => failedIn.length / counts.length;
+    this.#aborted = Map.groupBy(this.#outcomes.aborted, ({ calls }) =>
+      calls
+        .filter((call) => lastAttemptOf(call).outcome !== "ok")
+        .flatMap(({ endpoint }) => groupsByTarget.get(endpoint) ?? [])
+        .toSorted((a, b) => toleranceOf(a) - toleranceOf(b))
+        .at(0),
+    );
     const isUnawaited = ({ topic, sentUs, receivedUs, caller }: Request): boolean =>
       topic === undefined &&
       receivedUs - caller!.endUs > this.#context.toleranceUs + (receivedUs - sentUs) / 10;
@@ -253,7 +291,13 @@ class StepBuilder {
     const retried = this.#samples.filter(({ calls }) => calls.some(({ retry }) => retry !== undefined));
     if (2 * retried.filter(repeatsOtherCalls).length > retried.length)
       this.caveats.add("a retry repeats several calls, and the scenario retries only the one that failed");
-    const stepsOf = (): Step[] => [...this.#sequenceOf(stages), ...this.#work(tailsUs, 1, true)];
+    if (this.#hasAmbiguousFailures(groups, groupsByTarget.size))
+      this.caveats.add("it calls one endpoint in several places, so the place of its failures is uncertain");
+    const errors = this.#errorStepsOf(stages);
+    const stepsOf = (): Step[] => {
+      const sequence = this.#sequenceOf(stages, errors);
+      return [...this.#unplacedSteps(), ...sequence, ...this.#work(tailsUs, 1, true), ...errors.at(-1)!];
+    };
     const steps = stepsOf();
     const leftoverUs = this.#leftoverUs;
     if (leftoverUs < 1 && steps.length > 0) return steps;
@@ -265,6 +309,107 @@ class StepBuilder {
     if (host === undefined) return [{ serviceTime: fitDistribution([leftoverUs]) }, ...steps];
     for (const at of host.keys()) host[at]! += leftoverUs;
     return stepsOf();
+  }
+
+  /** Returns whether many requests fail, and the targets of their calls do not show how far they got. */
+  #hasAmbiguousFailures(groups: readonly Group[], targets: number): boolean {
+    const { succeeded, failed, aborted } = this.#outcomes;
+    const isMany = ({ length }: readonly Request[]): boolean => length > MAX_AMBIGUOUS * succeeded.length;
+    const callsAgain = ({ calls }: Request): boolean =>
+      calls.some(
+        (call, at) =>
+          lastAttemptOf(call).outcome !== "ok" &&
+          calls
+            .slice(at + 1)
+            .some(({ endpoint, sentUs }) => endpoint === call.endpoint && sentUs >= doneAt(call)),
+      );
+    const isIrregular =
+      targets < groups.length || groups.some(({ counts }) => standardDeviation(counts) > 0.15 * mean(counts));
+    return (isIrregular && isMany([...failed, ...aborted])) || isMany(aborted.filter(callsAgain));
+  }
+
+  /** Returns the steps that fail requests before each stage, and after the last one. */
+  #errorStepsOf(stages: readonly Stage[]): Step[][] {
+    const { succeeded, failed } = this.#outcomes;
+    const weightOf = (requests: readonly Request[]): number => sum(requests.map(this.#context.weightOf));
+    const [succeededWeight, failedWeight] = [weightOf(succeeded), weightOf(failed)];
+    const abortedWeights = stages.map(({ groups }) => weightOf(this.#abortedAt(groups)));
+    // The fraction of the failures that occur after the stages so far.
+    let left = 1;
+    const failBefore = (at: number, later: number): Step[] => {
+      const arriving = succeededWeight + left * failedWeight + sum(abortedWeights.slice(at));
+      const errorRate = ((left - later) * failedWeight) / arriving;
+      left = later;
+      return errorRate > 0 ? [{ errorRate: toProbability(errorRate) }] : [];
+    };
+    const seen = new Set<Endpoint>();
+    const before = stages.map(({ groups, count }, at) => {
+      const targets = new Set(groups.map(({ example }) => example.endpoint).filter((one) => !seen.has(one)));
+      for (const target of targets) seen.add(target);
+      if (targets.size === 0 || this.#fallbacks.has(stages[at - 1]!)) return [];
+      const share = count / this.#samples.length;
+      const reached = failed.filter(({ calls }) => calls.some(({ endpoint }) => targets.has(endpoint)));
+      const later = reached.length / (share * failed.length);
+      const noise = (Z / 2) * Math.sqrt((left * (1 - share)) / (share * failed.length));
+      return left - later > MIN_FAILURE_SHARE + noise ? failBefore(at, later) : [];
+    });
+    return [...before, failBefore(stages.length, 0)];
+  }
+
+  /** Returns the requests that failed because of a call in some groups. */
+  #abortedAt(groups: readonly Group[]): Request[] {
+    return groups.flatMap((group) => this.#aborted.get(group) ?? []);
+  }
+
+  /**
+   * Returns the probability of a stage for a request that reaches it. The samples are successful requests, so they
+   * lack those that the stage has failed.
+   */
+  #probabilityOf({ groups, count }: Stage): number {
+    const { succeeded } = this.#outcomes;
+    const share = count / this.#samples.length;
+    const targets = new Set(groups.map(({ example }) => example.endpoint));
+    const aborted = new Set(this.#abortedAt(groups));
+    const calling = [succeeded, this.#outcomes.failed, this.#outcomes.aborted]
+      .flat()
+      .filter(({ calls }) => calls.some(({ endpoint }) => targets.has(endpoint)));
+    const survival = 1 - aborted.size / Math.max(1, calling.length);
+    return succeeded.length === 0 ? share : share / (share + (1 - share) * survival);
+  }
+
+  /**
+   * Returns the steps that follow most failed calls to a target, but not the successful ones.
+   *
+   * @param isFatal - Whether the failure ends the request, so that the usual steps cannot explain any later call.
+   */
+  #stepsAfterFailure(target: Endpoint, failures: readonly Request[], isFatal: boolean): Step[] {
+    const later = failures.flatMap(({ calls }) => {
+      const failed = calls.find((call) => call.endpoint === target && lastAttemptOf(call).outcome !== "ok")!;
+      return calls.filter(
+        ({ endpoint, sentUs }) =>
+          endpoint !== target &&
+          sentUs >= doneAt(failed) - this.#context.toleranceUs &&
+          (isFatal || this.#unsampled.has(endpoint)),
+      );
+    });
+    return Array.from(Map.groupBy(later, ({ endpoint }) => endpoint).values()).flatMap((calls): Step[] => {
+      if (2 * calls.length <= failures.length) return [];
+      for (const call of calls) this.#placed.add(call);
+      const step = stepOf(this.#context.targetOf(calls[0]!));
+      const repeat = Math.round(calls.length / failures.length);
+      return [repeat > 1 ? wrap({ repeat }, [step]) : step];
+    });
+  }
+
+  /** Returns steps for the remaining calls that no sample has. They keep the load on their targets. */
+  #unplacedSteps(): Step[] {
+    return Array.from(this.#unsampled.values()).flatMap((calls) => {
+      const { length } = calls.filter((call) => !this.#placed.has(call));
+      if (length <= MIN_FAILURE_SHARE * calls.length) return [];
+      this.caveats.add("a call that only failed or rare requests make is drawn independently");
+      const probability = toProbability(Math.min(1, length / this.#all.length));
+      return { ...this.#context.targetOf(calls[0]!), probability, optional: true };
+    });
   }
 
   /** Returns the calls of each sample by group. */
@@ -389,9 +534,9 @@ class StepBuilder {
     const total = this.#samples.length;
     const optional = new Set(groups.filter(({ counts }) => counts.length < (1 - this.#context.loss) * total));
     if (optional.size === 0) return;
-    const callsOf = new Map(this.#samples.map((request, at) => [request, grouped[at]!]));
+    const groupsOf = new Map(this.#samples.map((request, at) => [request, grouped[at]!]));
     const afterFailureOf = (failing: Group, group: Group): number =>
-      failing.failedIn.filter((request) => callsOf.get(request)!.has(group)).length;
+      failing.failedIn.filter((request) => groupsOf.get(request)!.has(group)).length;
     for (const [at, stage] of stages.entries()) {
       const before = stages[at - 1];
       if (before === undefined || this.#fallbacks.get(stages[at - 2]!) === before) continue;
@@ -440,8 +585,8 @@ class StepBuilder {
   }
 
   /** Returns the steps of the outermost sequence, with a pool around the stages of each transaction. */
-  #sequenceOf(stages: readonly Stage[]): Step[] {
-    const parts = this.#partsOf(stages, true);
+  #sequenceOf(stages: readonly Stage[], errors: readonly Step[][]): Step[] {
+    const parts = this.#partsOf(stages, true).map((part, at) => [...errors[at]!, ...part]);
     for (const [service, pool] of this.#context.transactions) {
       const isPooled = ({ groups }: Stage): boolean =>
         groups.some(({ example }) => example.topic === undefined && example.endpoint.service === service);
@@ -461,7 +606,10 @@ class StepBuilder {
       if (this.#fallbacks.has(stages[at - 1]!)) return [];
       const { groups, branches, leadsUs, count } = stage;
       const share = count / this.#samples.length;
-      const modifier = share >= 1 - this.#context.loss ? undefined : { probability: toProbability(share) };
+      const modifier =
+        share >= 1 - this.#context.loss
+          ? undefined
+          : { probability: toProbability(this.#probabilityOf(stage)) };
       const { requests } = groups[0]!.example.endpoint;
       if (
         modifier !== undefined &&
@@ -499,13 +647,20 @@ class StepBuilder {
             lastAttemptOf(call).outcome !== "ok",
         ),
       )
-      .filter(({ outcome }) => outcome !== "timeout");
-    const isOptional = 2 * failures.filter(({ hasFailed }) => !hasFailed).length > failures.length;
-    const call = isOptional
-      ? { ...target, optional: true }
-      : Object.keys(target).length === 1
-        ? target.call
-        : { ...target };
+      .filter(({ outcome, isShed }) => outcome !== "timeout" && !isShed);
+    const survivors = failures.filter(({ hasFailed }) => !hasFailed).length;
+    const isOptional = 2 * survivors > failures.length;
+    if (Math.min(survivors, failures.length - survivors) > Math.max(MIN_FALLBACKS, 0.1 * failures.length))
+      this.caveats.add(
+        `requests survive only some failures of a call, and ${isOptional ? "all" : "none"} in the scenario`,
+      );
+    const after = this.#stepsAfterFailure(example.endpoint, failures, isSerial && !isOptional);
+    const call =
+      after.length > 0
+        ? { ...target, fallback: isOptional ? after : [...after, { errorRate: "100%" }] }
+        : isOptional
+          ? { ...target, optional: true }
+          : stepOf(target);
     const meanCount = mean(counts);
     const isConstant =
       Math.abs(meanCount - Math.round(meanCount)) <= 0.01 * meanCount &&
@@ -537,6 +692,8 @@ class StepBuilder {
   }
 }
 
+const stepOf = (target: Target): Step => (Object.keys(target).length === 1 ? target.call : { ...target });
+
 /** Returns a step that holds one connection for all of some steps, even if one of them is a loop. */
 function inPool(pool: string, steps: readonly Step[]): Step {
   const [only] = steps;
@@ -551,7 +708,7 @@ function wrap(modifiers: Readonly<Record<string, unknown>>, steps: readonly Step
   if (steps.length > 1) return { ...modifiers, steps };
   if (typeof only === "string") return { call: only, ...modifiers };
   // Within a step, `optional` applies to the whole loop.
-  return "repeat" in modifiers && "optional" in only!
+  return "repeat" in modifiers && ("optional" in only! || "fallback" in only!)
     ? { ...modifiers, steps: only }
     : { ...only, ...modifiers };
 }

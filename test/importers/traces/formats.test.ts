@@ -330,3 +330,9 @@ describe("names", () => {
     expect(Object.keys(at("services") as object)).toHaveLength(1 + names.length);
   });
 });
+
+it("decodes a character that is split between chunks", async () => {
+  const spans = toOtlp(traces(5, 1, (at) => ({ service: "café", from: at, to: at + 1 })));
+  const { system } = await imported([spans], { chunkBytes: 1 });
+  expect(system.services.map(({ label }) => label)).toEqual(["café"]);
+});

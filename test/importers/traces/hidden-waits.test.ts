@@ -72,7 +72,7 @@ describe("a slot that is not released when the span ends", () => {
 });
 
 describe("a pool", () => {
-  it("that also covers the work around a call gives the capacity", async () => {
+  it("determines the capacity if it is also held during the work around a call", async () => {
     const acquire = slots(3);
     const { text, scenario } = await importedSpans(
       traces(2_500, 16, (t, _, random) => {

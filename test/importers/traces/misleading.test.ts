@@ -1249,3 +1249,124 @@ it.each([90_000, 100_000, 110_000])("invents no pool in the first %i bytes of th
   expect(at("services.catalog.pools")).toBeUndefined();
   expect(at("services.catalog.concurrency")).toBe(10_000);
 });
+
+describe("failed requests", () => {
+  /** A request that calls the services in turn, for 10 ms each. Those with an exclamation mark fail. */
+  const calling = (t: number, services: readonly string[], hasFailed: boolean): Span =>
+    web(
+      t,
+      t + 12 * services.length + 2,
+      services.map((name, at) => {
+        const failure = name.endsWith("!") ? { error: "failed" } : {};
+        const server = db(t + 12 * at + 2, t + 12 * at + 11, { service: name.replace("!", ""), ...failure });
+        return call("web", server, failure);
+      }),
+      hasFailed ? { error: "failed" } : {},
+    );
+
+  it.each<[string, readonly (readonly [share: number, services: string, hasFailed: boolean])[], string]>([
+    [
+      "fail between two calls",
+      [
+        [0.3, "a", true],
+        [0.7, "a b", false],
+      ],
+      "measured",
+    ],
+    [
+      "fail in three places",
+      [
+        [0.2, "", true],
+        [0.2, "a", true],
+        [0.2, "a b", true],
+        [0.4, "a b", false],
+      ],
+      "measured",
+    ],
+    [
+      "fail before an optional call",
+      [
+        [0.3, "a", true],
+        [0.35, "a b", false],
+        [0.35, "a", false],
+      ],
+      "measured",
+    ],
+    [
+      "fail after an optional call",
+      [
+        [0.1, "a b", true],
+        [0.2, "a", true],
+        [0.23, "a b", false],
+        [0.47, "a", false],
+      ],
+      "measured",
+    ],
+    [
+      "compensate",
+      [
+        [0.2, "a! undo", true],
+        [0.8, "a", false],
+      ],
+      "measured",
+    ],
+    [
+      "compensate for either of two calls",
+      [
+        [0.2, "a! undo", true],
+        [0.2, "a b! undo", true],
+        [0.6, "a b", false],
+      ],
+      "measured",
+    ],
+    [
+      "report their own failure",
+      [
+        [0.2, "a log", true],
+        [0.8, "a", false],
+      ],
+      "assumed",
+    ],
+    [
+      "fail steadily at a high rate",
+      [
+        [0.7, "a!", true],
+        [0.3, "a", false],
+      ],
+      "measured",
+    ],
+  ])("that %s keep the load on each service and the error rate", async (_, kinds, basis) => {
+    const { text, notes } = await importedSpans(
+      traces(4_000, 40, (t, __, random) => {
+        let draw = random();
+        const [, services, hasFailed] = kinds.find(([share]) => (draw -= share) < 0) ?? kinds[0]!;
+        return calling(t, services.split(" ").filter(Boolean), hasFailed);
+      }),
+    );
+    expect(notes).not.toContain("outage");
+    expect(text).toMatch(new RegExp(`home:.* # ${basis}`));
+    const run = createRun(open(text), { recordsCalls: true });
+    while (run.advance() === "running");
+    const [entry, ...others] = run
+      .result()
+      .endpoints!.toSorted((a, b) => Number(b.service === "web") - Number(a.service === "web"));
+    const shareOf = (selects: (kind: (typeof kinds)[number]) => boolean): number =>
+      kinds.filter(selects).reduce((total, [share]) => total + share, 0);
+    expect(entry!.errors / entry!.requests).toBeCloseTo(
+      shareOf(([, , hasFailed]) => hasFailed),
+      1,
+    );
+    for (const { service, requests } of others)
+      expect(requests / entry!.requests, service).toBeCloseTo(
+        shareOf(([, services]) => services.split(/!? |!/).includes(service)),
+        1,
+      );
+  });
+
+  it("give the fallback that only an outage shows", async () => {
+    const { at } = await importedSpans(
+      traces(2_000, 20, (t, index) => calling(t, index > 900 && index < 1_100 ? ["a!", "b"] : ["a"], false)),
+    );
+    expect(JSON.stringify(at("services.web.endpoints.home"))).toContain('{"call":"a","fallback":["b"]}');
+  });
+});

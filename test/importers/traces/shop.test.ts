@@ -91,7 +91,7 @@ it("assumes a measured limit if the user states another number of replicas", asy
   );
 });
 
-it("reports no effect for assumptions that leave the runs unchanged", async () => {
+it("warns of a load above the threshold, and reports no effect for assumptions that change no run", async () => {
   const { text } = await imported([STEADY, INCIDENT]);
   const ranking = new AssumptionRanking();
   await runExperiment(
