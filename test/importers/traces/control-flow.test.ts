@@ -41,7 +41,7 @@ function generate(seed: number) {
   const errorRates = new Map(TARGETS.map((target) => [target, pick(0, 0, 0.1, 0.3)]));
   const statements = Array.from({ length: pick(2, 3, 4) }, (): Statement => {
     const kind = pick("call", "call", "call", "call", "fail", "return" as const);
-    if (kind !== "call") return { kind, rate: pick(0.1, 0.3) } as Statement;
+    if (kind !== "call") return { kind, rate: pick(0.1, 0.3) };
     return {
       kind: "call",
       target: pick(...TARGETS),
