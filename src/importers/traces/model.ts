@@ -185,6 +185,8 @@ class ModelBuilder {
   readonly #waiting = new Set<Endpoint>();
   /** The services whose calls wait between the client span and the server span, although no limit explains it. */
   readonly #waitedFor = new Set<Service>();
+  /** The services whose limit can also be a pool of their only caller. */
+  readonly #mayBePools = new Set<Service>();
   /** Each pool, by caller and then by the service that it connects to. */
   readonly #pools = new Map<Service, Map<Service, { name: string; limit: ReachedLimit }>>();
   /** The name of the queue in front of each endpoint that is called asynchronously. */
@@ -318,7 +320,17 @@ class ModelBuilder {
       const limit = inSpans[at]!.isReached
         ? undefined
         : findLimitBeforeSpans(requestsOf(service), this.#waits, toleranceUs);
-      if (limit?.isReached === true) return limit;
+      if (limit?.isReached === true) {
+        const callers = requestsOf(service)
+          .filter(isSynchronous)
+          .map(({ caller }) => caller!.instance);
+        if (new Set(callers).size === 1) this.#mayBePools.add(service);
+        if (this.#mayBePools.has(service))
+          this.#graph.notes.push(
+            `Calls to ${labelOf(service)} wait before their server spans, and they come from one process. The scenario gives the limit to ${labelOf(service)}, but it can also be that caller's pool of connections per host. Check that before you scale either of them.`,
+          );
+        return limit;
+      }
       if (limit?.brokerWaitUs !== undefined) return { ...inSpans[at]!, brokerWaitUs: limit.brokerWaitUs };
       for (const [caller, attempts] of attemptsByCaller(service)) {
         const pool = this.#clients.has(caller)
@@ -408,7 +420,12 @@ class ModelBuilder {
             detail: "it is lower if the spans that end late hold no slot",
             alternative: Math.ceil(limit.atLeast / 2),
           }
-        : this.#reachedLimit(limit);
+        : this.#reachedLimit(
+            limit,
+            this.#mayBePools.has(service)
+              ? "calls queued for it, or for as many connections per host"
+              : undefined,
+          );
     const maxInFlight = this.#shedding.get(service)?.maxInFlight;
     const neededOf = (): number => Math.max(1, this.#neededSlots(requests, limit));
     const cause =

@@ -89,7 +89,7 @@ const [OUTAGE_FAILURES, OUTAGE_WINDOW] = [7, 10];
 const STEADY_FAILURES = 0.25;
 
 /** The negative logarithm of the probability below which a run of failures is not chance. */
-const MIN_SURPRISE = 7;
+export const MIN_SURPRISE = 7;
 
 const isCausedByShedding = (request: Request): boolean =>
   request.isShed || request.calls.some(({ isShed }) => isShed);
@@ -686,7 +686,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
         retry !== undefined &&
         call.sentUs >= failed!.receivedUs &&
         call.receivedUs <= retry.sentUs &&
-        2 * callTimeOf(call) > retry.sentUs - failed!.receivedUs,
+        5 * callTimeOf(call) > retry.sentUs - failed!.receivedUs,
     ),
   );
   const isBusy = 2 * filled.length > first!.length;

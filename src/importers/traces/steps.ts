@@ -13,7 +13,7 @@ import {
 } from "../../base/index.ts";
 import { peakOverlap, Z } from "./concurrency-limit.ts";
 import { fitDistribution } from "./distribution.ts";
-import { endsAtTimeout, lastAttemptOf, sortedOf } from "./policies.ts";
+import { endsAtTimeout, lastAttemptOf, MIN_SURPRISE, sortedOf, surpriseOf } from "./policies.ts";
 import { leadEndOf } from "./queueing.ts";
 import { callsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 
@@ -293,6 +293,8 @@ class StepBuilder {
       this.caveats.add("a retry repeats several calls, and the scenario retries only the one that failed");
     if (this.#hasAmbiguousFailures(groups, groupsByTarget.size))
       this.caveats.add("it calls one endpoint in several places, so the place of its failures is uncertain");
+    if (this.#hasOverlappingWork())
+      this.caveats.add("some of its work overlaps a call, so a faster call gains too much in the scenario");
     const errors = this.#errorStepsOf(stages);
     const stepsOf = (): Step[] => {
       const sequence = this.#sequenceOf(stages, errors);
@@ -354,6 +356,44 @@ class StepBuilder {
       return left - later > MIN_FAILURE_SHARE + noise ? failBefore(at, later) : [];
     });
     return [...before, failBefore(stages.length, 0)];
+  }
+
+  /** Returns whether some requests fail significantly more often than the others do. */
+  #failsMoreOften(requests: readonly Request[]): boolean {
+    const [failed, all] = [requests, this.#all].map(
+      (some) => some.filter(({ hasFailed }) => hasFailed).length,
+    ) as [number, number];
+    const usual = (all - failed + 0.5) / (this.#all.length - requests.length + 1);
+    return (
+      failed > Math.max(1, usual * requests.length) &&
+      surpriseOf(failed, requests.length, usual) > MIN_SURPRISE
+    );
+  }
+
+  /** Returns whether the work after some call is shorter if the call takes longer. That work overlaps the call. */
+  #hasOverlappingWork(): boolean {
+    const gaps = new Map<Endpoint, { callUs: number; gapUs: number }[]>();
+    for (const { calls, endUs } of this.#samples) {
+      let busyUntilUs = -Infinity;
+      for (const [at, call] of calls.entries()) {
+        const [doneUs, next] = [doneAt(call), calls[at + 1]];
+        const gapUs = (next?.sentUs ?? endUs) - doneUs;
+        if (
+          call.outcome === "ok" &&
+          doneUs >= busyUntilUs &&
+          gapUs >= -this.#context.toleranceUs &&
+          !this.#context.delayed.has(next!)
+        )
+          addToGroup(gaps, call.endpoint, { callUs: doneUs - call.sentUs, gapUs });
+        busyUntilUs = Math.max(busyUntilUs, doneUs);
+      }
+    }
+    return Array.from(gaps.values()).some((own) => {
+      const sorted = own.sort((a, b) => a.callUs - b.callUs).map(({ gapUs }) => gapUs);
+      const [fast, slow] = [sorted.slice(0, own.length >> 1), sorted.slice(own.length >> 1)];
+      const error = (2 * standardDeviation(sorted)) / Math.sqrt(own.length);
+      return mean(fast) - mean(slow) > Math.max(this.#minWorkUs + this.#context.toleranceUs, Z * error);
+    });
   }
 
   /** Returns the requests that failed because of a call in some groups. */
@@ -650,9 +690,11 @@ class StepBuilder {
       .filter(({ outcome, isShed }) => outcome !== "timeout" && !isShed);
     const survivors = failures.filter(({ hasFailed }) => !hasFailed).length;
     const isOptional = 2 * survivors > failures.length;
-    if (Math.min(survivors, failures.length - survivors) > Math.max(MIN_FALLBACKS, 0.1 * failures.length))
+    if (
+      isOptional ? this.#failsMoreOften(failures) : survivors > Math.max(MIN_FALLBACKS, 0.1 * failures.length)
+    )
       this.caveats.add(
-        `requests survive only some failures of a call, and ${isOptional ? "all" : "none"} in the scenario`,
+        `requests survive only some failures of a call, as with redundant calls, and ${isOptional ? "all" : "none"} in the scenario`,
       );
     const after = this.#stepsAfterFailure(example.endpoint, failures, isSerial && !isOptional);
     const call =

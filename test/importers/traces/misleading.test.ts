@@ -1370,3 +1370,48 @@ describe("failed requests", () => {
     expect(JSON.stringify(at("services.web.endpoints.home"))).toContain('{"call":"a","fallback":["b"]}');
   });
 });
+
+it.each([
+  ["only if both fail", (failures: number) => failures === 2, /# assumed.*as with redundant calls/],
+  ["independently of them", (_: number, draw: number) => draw < 0.05, /# measured/],
+])("marks two optional calls whose caller fails %s", async (_, fails, expected) => {
+  const { text } = await importedSpans(
+    traces(3_000, 20, (t, __, random) => {
+      const calls = ["a", "b"].map((service) => {
+        const failure = random() < 0.05 ? { error: "failed" } : {};
+        return call("web", db(t + 2, t + 20, { service, ...failure }), failure);
+      });
+      const hasFailed = fails(calls.filter(({ error }) => error).length, random());
+      return web(t, t + 22, calls, hasFailed ? { error: "failed" } : {});
+    }),
+  );
+  expect(/home:.*/.exec(text)![0]).toMatch(expected);
+});
+
+it.each([
+  ["during", Math.max, /# assumed.*overlaps a call/],
+  ["after", (a: number, b: number) => a + b, /# measured/],
+])("marks work that runs %s a call", async (_, combine, expected) => {
+  const { text } = await importedSpans(
+    traces(1_000, 20, (t, __, random) => {
+      const [callMs, workMs] = [workOf(random), workOf(random)];
+      return web(t, t + 3 + combine(callMs, workMs), [call("web", db(t + 2, t + 2 + callMs))]);
+    }),
+  );
+  expect(/home:.*/.exec(text)![0]).toMatch(expected);
+});
+
+it("says that a wait inside the client spans of one caller can be for its pool", async () => {
+  const acquire = slots(4);
+  const { text, notes } = await importedSpans(
+    traces(2_000, 30, (t, _, random) => {
+      const work = workOf(random);
+      const start = acquire(t + 1, work);
+      return web(t - 1, start + work + 2, [call("web", db(start, start + work), { from: t })]);
+    }),
+  );
+  expect(text).toContain(
+    "concurrency: 4 # measured: calls queued for it, or for as many connections per host",
+  );
+  expect(notes).toContain("that caller's pool of connections");
+});
