@@ -531,6 +531,28 @@ function hasUndelayedPeriod(replicas: readonly Visits[], waitsUs: readonly Float
   });
 }
 
+/** Returns whether many visits arrive together with the one before them, as the calls of a fan-out do. */
+function hasTies(replicas: readonly Visits[]): boolean {
+  const ties = replicas.map(
+    ({ arrivalsUs }) => arrivalsUs.filter((us, at) => us === arrivalsUs[at - 1]).length,
+  );
+  return sum(ties) > MIN_CLASS * countOf(replicas);
+}
+
+/** Splits each class by the position among simultaneous arrivals. A file lists the slowest last, which looks like a wait. */
+function classifyByRank(replicas: readonly Visits[]): Visits[] {
+  const indexes = new Map<unknown, number>();
+  return replicas.map((visits) => {
+    let rank = 0;
+    const classes = visits.classes.map((key, at) => {
+      rank = visits.arrivalsUs[at] === visits.arrivalsUs[at - 1] ? rank + 1 : 0;
+      if (!indexes.has(key)) indexes.set(key, indexes.size);
+      return `${indexes.get(key)!} ${rank}`;
+    });
+    return { ...visits, classes };
+  });
+}
+
 function fitLimit(
   replicas: readonly Visits[],
   peak: number,
@@ -559,7 +581,11 @@ function fitLimit(
   const fitsAsWell = (slots: number): boolean => fit(slots).residual - fit(best).residual < Z * Z;
   const atLeast = leastPassing(lowest, best, fitsAsWell);
   const { residual } = fit(best);
-  const isReached = explainsDelays(fit(best)) && !fitsAsWell(peak + 1);
+  const isReached =
+    explainsDelays(fit(best)) &&
+    !fitsAsWell(peak + 1) &&
+    (!hasTies(replicas) ||
+      explainsDelays(fitOf(classifyByRank(replicas), (visits) => waitsOf(best, visits), toleranceUs)));
   // The waits belong to the limit that is reported. With those of a higher one, the capacity would be too low.
   const waitsUs = isReached ? replicas.map((visits) => waitsOf(atLeast, visits)) : undefined;
   const hasContention = hasHiddenWaits(

@@ -516,8 +516,9 @@ function retryOf(
   if (isUntested)
     return new Map([["maxAttempts", { value: 1, basis: "lower bound", detail, alternative: 3 }]]);
   const ended = exhausted.filter((chain) => !cut.has(chain.at(-1)!));
+  const unknown = unknownAttemptsOf(calls, chains.length / calls, most, ended.length + cut.size === 0);
   const maxAttempts =
-    findAttemptsInLoop(chains, ended, most) ??
+    findAttemptsInLoop(chains, ended, most, unknown.value as number) ??
     findLoweredAttempts(chains, ended, most) ??
     findUnevenAttempts(chains, ended) ??
     (isExact
@@ -525,7 +526,7 @@ function retryOf(
           most,
           `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}${most > 1 && !retried.has("timeout") ? ", unless a time limit ended the retries" : ""}`,
         )
-      : unknownAttemptsOf(calls, chains.length / calls, most, ended.length + cut.size === 0));
+      : unknown);
   const retry: Findings = new Map([["maxAttempts", maxAttempts]]);
   if (most === 1) return retry;
   for (const [key, finding] of backoffOf(chains)) retry.set(key, finding);
@@ -546,18 +547,23 @@ function retryOf(
   return retry;
 }
 
-/** Returns the fewest attempts after which a call failed, if the longest chains can include further items of a loop. */
+/**
+ * Returns the fewest attempts after which a call failed, if the longest chains can include further items of a loop.
+ *
+ * @param enough - The result if no call failed.
+ */
 function findAttemptsInLoop(
   chains: readonly (readonly Request[])[],
   exhausted: readonly (readonly Request[])[],
   most: number,
+  enough: number,
 ): Finding | undefined {
   const isUncertain = ([first]: readonly Request[]): boolean =>
     first!.caller?.endpoint.uncertainRetries?.has(first!.endpoint) === true;
   if (most === 1 || !chains.filter(({ length }) => length === most).every(isUncertain)) return undefined;
-  const value = exhausted.reduce((fewest, { length }) => Math.min(fewest, length), most);
+  const value = exhausted.reduce((fewest, { length }) => Math.min(fewest, length), enough);
   const detail = "without a backoff, a retry looks like the next item of a loop";
-  return { value, basis: "assumed", detail, alternative: value < most ? most : most + 2 };
+  return { value, basis: "assumed", detail, alternative: value === most ? most + 2 : most };
 }
 
 /** Returns the attempts of the latest failed calls, if earlier calls made more too often for that to be chance. */

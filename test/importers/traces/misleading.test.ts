@@ -1415,3 +1415,34 @@ it("says that a wait inside the client spans of one caller can be for its pool",
   );
   expect(notes).toContain("that caller's pool of connections");
 });
+
+it("allows enough attempts in a loop whose calls never fail twice", async () => {
+  const { at } = await importedSpans(
+    traces(200, 2, (t) => {
+      // Every fifth of 12 calls fails, and is retried without a backoff.
+      const calls = Array.from({ length: 12 }, (_, index) => {
+        const failure = index % 5 === 2 ? { error: "failed" } : {};
+        return call("web", db(t + 12 * index + 2, t + 12 * index + 12, failure), failure);
+      });
+      return web(t, t + 146, calls);
+    }),
+  );
+  // With 2 attempts, 1 - (1 - (2 / 12)²)¹⁰ = 25% of the requests would fail.
+  expect(at("services.web.policies.db.retry.maxAttempts")).toBeGreaterThanOrEqual(5);
+});
+
+it.each([
+  [10_000, "10000 # assumed: no limit was reached"],
+  [2, "2 # measured"],
+])("finds a limit of %i behind a fan-out of simultaneous calls", async (limit, expected) => {
+  const acquire = slots(Math.min(100, limit));
+  const { text } = await importedSpans(
+    traces(3_000, 15, (t, _, random) => {
+      const ends = [0, 1, 2].map(() => 10 + 20 * random()).map((work) => acquire(t + 2, work) + work);
+      // An exporter lists spans in the order of their ends.
+      const calls = ends.sort((a, b) => a - b).map((to) => call("web", db(t + 2, to)));
+      return web(t, ends[2]! + 2, calls);
+    }),
+  );
+  expect(text).toContain(`db:\n    concurrency: ${expected}`);
+});
