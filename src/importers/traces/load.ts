@@ -90,7 +90,9 @@ export function inferLoad(
     );
   const entries = stretched.size === 0 ? arrivals : arrivals.filter((entry) => !stretched.has(entry));
   // After a pause, the spans of the requests that arrived during it start together.
-  const recordings = splitAtGaps(entries).map((some, at, all) => {
+  const periods = splitAtGaps(entries);
+  const joined = stretched.size === 0 ? joinBursts(periods) : periods;
+  const recordings = joined.map((some, at, all) => {
     const { startUs } = some[0]!;
     const isResumed = at > 0 && (stretched.size > 0 || all[at - 1]!.some(({ endUs }) => endUs > startUs));
     const later = isResumed ? some.filter((one) => one.startUs > startUs + MIN_GAP_US) : [];
@@ -151,7 +153,8 @@ export function inferLoad(
     notes.push(
       "The latency grows throughout the recording, as it does if the load exceeds the capacity. The latency of the scenario then depends on the length of its run. Also record a lower load.",
     );
-  const isChanging = hasRate && findRateRange(recording, fromUs, toUs) !== undefined;
+  const bursts = periods.filter(([first]) => first!.startUs >= fromUs && first!.startUs <= toUs).length;
+  const isChanging = bursts > 1 || (hasRate && findRateRange(recording, fromUs, toUs) !== undefined);
   if ((isChanging || variation > BURSTY_VARIATION) && !isDamaged)
     notes.push(
       "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so its queues can differ from those of the recorded system.",
@@ -180,6 +183,10 @@ export function inferLoad(
     const loss = isDamaged ? "a file is damaged" : hasLostCallers && "the spans of some callers are missing";
     if (loss !== false)
       return { value, perSecond: own, basis: "lower bound", detail: `${evidence}, but ${loss}` };
+    if (bursts > 1) {
+      const detail = `the mean of ${evidence}, which arrive in ${bursts} bursts with idle time between them`;
+      return { value, perSecond: own, basis: "assumed", detail };
+    }
     const range = findRateRange(recorded, fromUs, toUs)?.map((factor) =>
       Number((factor * own).toPrecision(2)),
     );
@@ -305,6 +312,25 @@ function hasSameRate(some: readonly Request[], others: readonly Request[]): bool
 
 const gapsOf = (entries: readonly Request[]): number[] =>
   entries.slice(1).map(({ startUs }, at) => startUs - entries[at]!.startUs);
+
+/** Periods are the bursts of one recording if at least this many are this short, or if there are very many. */
+const [MIN_BURSTS, MAX_BURST_US, MANY_BURSTS] = [3, 30e6, 10];
+
+/** Joins the periods of recurring traffic, such as a poller's. A gap far above the usual one still ends a recording. */
+function joinBursts(periods: readonly Request[][]): readonly Request[][] {
+  const short = periods.filter((one) => lengthUsOf(one) < MAX_BURST_US);
+  if (short.length < MIN_BURSTS && periods.length < MANY_BURSTS) return periods;
+  const gapsUs = periods.slice(1).map(([first], at) => first!.startUs - periods[at]!.at(-1)!.startUs);
+  const limitUs = MIN_GAP_RATIO * percentile(sortedOf(gapsUs), 0.5);
+  const isBurst = (one: readonly Request[]): boolean =>
+    periods.length >= MANY_BURSTS || lengthUsOf(one) < MAX_BURST_US;
+  const groups: Request[][][] = [];
+  for (const [at, period] of periods.entries())
+    if (at > 0 && gapsUs[at - 1]! <= limitUs && isBurst(period) && isBurst(periods[at - 1]!))
+      groups.at(-1)!.push(period);
+    else groups.push([period]);
+  return groups.map((group) => group.flat());
+}
 
 function splitAtGaps(entries: readonly Request[]): Request[][] {
   const gapsUs = sortedOf(gapsOf(entries));

@@ -143,6 +143,8 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   );
   const censored = calm.filter((one) => endsAtTimeout(one));
   const caveats = censored.length > MAX_CENSORED * calm.length ? [CENSORED] : [];
+  if (finished.length < MIN_FALLBACKS && requests.length > 10 * finished.length)
+    caveats.push("too few of its requests ended outside outages");
   const ended = requests.filter(
     (one) => (one.outage === undefined || calm === timed) && one.outcome !== "timeout",
   );

@@ -1446,3 +1446,21 @@ it.each([
   );
   expect(text).toContain(`db:\n    concurrency: ${expected}`);
 });
+
+it.each([
+  [120, 2_000, 10_000],
+  [40, 20, 5_000],
+])("assumes the mean rate of bursts of %i requests in %i ms, every %i ms", async (size, length, interval) => {
+  const { text, at, notes } = await importedSpans(
+    traces(30 * size, 1, (_, index, random) => {
+      const t = interval * Math.floor(index / size) + length * random();
+      return web(t, t + 5, []);
+    }),
+  );
+  expect(Number.parseFloat(at("clients.users.rate") as string) / ((1_000 * size) / interval)).toBeCloseTo(
+    1,
+    1,
+  );
+  expect(text).toMatch(/rate: .* # assumed: .* in 30 bursts/);
+  expect(notes).not.toContain("separate periods");
+});
