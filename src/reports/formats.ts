@@ -116,7 +116,7 @@ export async function writeReport(format: ReportFormat, request: ReportRequest):
   const { doc } = context;
   const blocks = await format.write(context);
   return doc.finish(`${format.label}: ${title}`, [
-    "This draft comes from simulation. Its links open the runs behind it, and each **TODO** marks a judgment for you to make.",
+    "This draft comes from simulation. Its links open the runs behind it, and each **TODO** marks a decision for you to make.",
     ...(assumedSettings.length === 0
       ? []
       : [

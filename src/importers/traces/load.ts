@@ -187,6 +187,10 @@ export function inferLoad(
       const detail = `the mean of ${evidence}, which arrive in ${bursts} bursts with idle time between them`;
       return { value, perSecond: own, basis: "assumed", detail };
     }
+    if (similar.length >= MIN_BURSTS) {
+      const detail = `the rate within ${similar.length} periods; it is lower if the system was idle between them`;
+      return { value, perSecond: own, basis: "assumed", detail };
+    }
     const range = findRateRange(recorded, fromUs, toUs)?.map((factor) =>
       Number((factor * own).toPrecision(2)),
     );
@@ -321,7 +325,10 @@ function joinBursts(periods: readonly Request[][]): readonly Request[][] {
   const short = periods.filter((one) => lengthUsOf(one) < MAX_BURST_US);
   if (short.length < MIN_BURSTS && periods.length < MANY_BURSTS) return periods;
   const gapsUs = periods.slice(1).map(([first], at) => first!.startUs - periods[at]!.at(-1)!.startUs);
-  const limitUs = MIN_GAP_RATIO * percentile(sortedOf(gapsUs), 0.5);
+  const gapUs = percentile(sortedOf(gapsUs), 0.5);
+  // Gaps that are shorter than the periods are more likely to be missing from the export.
+  if (gapUs < percentile(sortedOf(periods.map(lengthUsOf)), 0.5)) return periods;
+  const limitUs = MIN_GAP_RATIO * gapUs;
   const isBurst = (one: readonly Request[]): boolean =>
     periods.length >= MANY_BURSTS || lengthUsOf(one) < MAX_BURST_US;
   const groups: Request[][][] = [];
