@@ -33,7 +33,7 @@ study:
       services.cache: { program: cache, calls: db, policy: { timeout: 500ms } }
       clients.users.calls: cache
     read replicas:
-      description: A primary and two asynchronous replicas. Reads go to any of the three.
+      description: A primary and two asynchronous replicas. Reads go to any of the three, so they can be stale, that is, miss a completed write.
       services.db: { program: primary-backup, nodes: 3, cpuPerEvent: 2500us, options: { mode: async, reads: any, heartbeatInterval: 200ms, failoverTimeout: 5s } }
       clients.users.readTarget: random
       clients.users.target: db1

@@ -13,7 +13,7 @@ const RATINGS: Readonly<Record<Rating, { tone: Tone; shape: string; label: strin
   missed: { tone: "fault", shape: "m-4-4l8 8m0-8l-8 8", label: "Requirement missed", wash: 0.3 },
   undecided: { tone: "blue", shape: "m0-4l4 4l-4 4l-4-4z", label: "Requirement undecided" },
   unranked: { tone: "muted", shape: "m-3 0h6", label: "Too uncertain to rank" },
-  idle: { tone: "muted", shape: "m-3-3h6v6h-6z", label: "Not ranked: most requests fail" },
+  idle: { tone: "muted", shape: "m-3-3h6v6h-6z", label: "No advantage: most requests fail" },
 };
 
 const LINE = 14;

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { concepts } from "virtual:concepts";
 import { thumbnails } from "virtual:thumbnails";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
-import { exampleHash } from "./study-terms.ts";
+import { exampleHash, studyTerms } from "./study-terms.ts";
 import type { Term } from "./terms.ts";
 
 /** Shows a term's definition and a scenario that demonstrates it. */
@@ -24,7 +24,8 @@ export function TermDefinition({ term }: { readonly term: Term }): ReactNode {
         <>
           {thumbnail !== undefined && <img src={thumbnail} alt="" width="100%" />}
           <p className="xs">
-            See it in <a href={exampleHash(term)}>{entry.title}</a>
+            {studyTerms.includes(term) ? "For a worked study, see" : "See it in"}{" "}
+            <a href={exampleHash(term)}>{entry.title}</a>
           </p>
         </>
       )}
