@@ -196,7 +196,7 @@ async function walkPages(walk: Walk): Promise<void> {
   await kept.getByRole("button", { name: "Rename Mine" }).click();
   await walk.stop("My work while renaming", kept);
   await page.evaluate(() => (location.hash = "#/study/studies/checkout"));
-  await page.getByText("102 runs").waitFor();
+  await page.getByText("132 runs").waitFor();
   await page.getByRole("button", { name: /^monolith, normal/ }).click();
   // The click scrolls the workspace bar under the site header, and axe measures only the uncovered part of a link.
   await page.evaluate(() => scrollTo(0, 0));

@@ -13,7 +13,7 @@ const FINISHED = {
   Fuzz: /^Try another seed$/,
   "Compare stores": /^231 runs$/,
   "Synchronous or asynchronous replication": /^188 runs$/,
-  "Monolith or services": /^102 runs$/,
+  "Monolith or services": /^132 runs$/,
   "Cache, read replicas or shards": /^88 runs$/,
 };
 

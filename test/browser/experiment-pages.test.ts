@@ -16,7 +16,7 @@ browserTest("a study computes the same result as Node, and a cell opens its runs
     candidates: ["services"],
   });
   const { fingerprints, criteria } = expected.candidates[0]!.scenarios[0]!;
-  await page.getByText("33 runs in").waitFor();
+  await page.getByText("42 runs in").waitFor();
   const cell = page.getByRole("button", { name: /^services, normal: / });
   const shown = /latency mean ([\d.]+) ms/.exec((await cell.textContent())!)![1];
   expect(Number(shown)).toBeCloseTo(criteria[1]!.estimate!.value, 0);

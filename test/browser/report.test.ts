@@ -35,6 +35,8 @@ browserTest(
 
     const changed = Buffer.concat([buffer, Buffer.from("# changed\n")]);
     await chooseFiles(page, { name: "mine.yaml", mimeType: "application/yaml", buffer: changed });
+    // The changed file has the same fingerprint, so that does not show when it has opened.
+    await report.waitFor({ state: "detached" });
     await waitForFingerprint(page);
     await openTab(page, "Report");
     await page.getByText("You edited this report for another version").waitFor();
