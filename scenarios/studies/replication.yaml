@@ -46,7 +46,7 @@ study:
     normal:
       require: metric(write-latency p99) < 200ms
     region loss:
-      description: The link between the regions fails at 3.5 s, and the primary's region is down from 4 s to 10 s.
+      description: Messages to the standby's region are lost for 1 s from 3.5 s, and the primary's region is down from 4 s to 10 s.
       faults: [{ at: 3500ms, cut: { from: east, to: west }, for: 1s }, { at: 4s, crash: east, for: 6s }]
       require: [metric(discarded-writes) == 0, metric(availability from 8s to 10s) > 99%]
     standby loss:

@@ -51,7 +51,8 @@ test("only separate services survive both a slow provider and a crash of the che
 });
 
 test("a cache is the cheapest way to scale reads, and only shards scale writes", async () => {
-  const { candidates, mean } = await load("read-scaling");
+  const { candidates, mean, result } = await load("read-scaling");
+  expect(findingsOf(result).front[1]).toMatch(/^"one database" is left out/);
   expect(candidates.map(({ name, verdict, dominatedBy }) => [name, verdict, dominatedBy])).toEqual([
     ["one database", "invalid", []],
     ["cache", "valid", []],

@@ -135,8 +135,16 @@ function summarizeFront({ candidates, seeds, plan }: StudyResult): string {
 function describeFront({ candidates, seeds, plan }: StudyResult): string[] {
   if (candidates.length < 2 || seeds < MIN_COMPARED_SEEDS) return [];
   const front = candidates.filter(({ dominatedBy }) => dominatedBy.length === 0);
+  const failing = front.filter(({ verdict, served }) => verdict === "invalid" && Math.min(...served) < 0.5);
+  const options = failing.length === front.length ? front : front.filter((one) => !failing.includes(one));
   return [
-    `On the Pareto front: ${formatWordList(front.map((one) => quote(one) + flawOf(one)))}. No other candidate is shown to be better in one criterion and as good in the rest.`,
+    `On the Pareto front: ${formatWordList(options.map((one) => quote(one) + flawOf(one)))}. No other candidate is shown to be better in one criterion and as good in the rest.`,
+    ...front
+      .filter((one) => !options.includes(one))
+      .map(
+        (one) =>
+          `${quote(one)} is left out, although it is not dominated: it misses a requirement, and in some quality scenario it serves under half as many requests as the best.`,
+      ),
     ...candidates
       .filter((one) => !front.includes(one))
       .map((one) => {
