@@ -1002,7 +1002,10 @@ describe("short runs", () => {
       `\n  seeds: 3\n  candidates: { leaking: { ${leaking} }, sound: { ${setting} } }\n  maximize: availability\n  minimize: service-time`,
       systemOf(DB, "calls: db, policy: { timeout: 100ms }").replace(/prices.*/, ""),
     );
-    expect(column(result)[1]!.versusBest).toMatchObject({ order: "unknown", isContradicted: true });
+    // If the two are equal at first, the long runs make the sound design the best.
+    expect(column(result).flatMap(({ versusBest }) => versusBest ?? [])).toMatchObject([
+      { order: "unknown", isContradicted: true },
+    ]);
     expect(result.candidates[1]!.dominatedBy).toEqual([]);
   });
 
