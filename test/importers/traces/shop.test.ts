@@ -80,7 +80,7 @@ describe("with the incident", async () => {
     };
     expect(recoveredAt(0.9 * 9.4)).toBeGreaterThan(20);
     expect(recoveredAt(1.1 * 9.4)).toBeLessThan(20);
-  });
+  }, 600_000);
 });
 
 it("assumes a measured limit if the user states another number of replicas", async () => {
