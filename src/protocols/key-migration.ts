@@ -46,6 +46,11 @@ export function migrate(machine: SessionStore, { f, value, epoch }: ClientReques
   return null;
 }
 
+/** Returns the keys of an `import-keys` command. */
+export function importedKeys({ value }: ClientRequest): string[] {
+  return (value as unknown as Export)[0].map(([key]) => key);
+}
+
 function importKeys({ store, sessions }: SessionStore, [values, fences, results]: Export): void {
   for (const [key, value] of values) store.set(key, value);
   for (const [key, token] of fences) store.set(key, Math.max(token, (store.get(key) ?? 0) as number));

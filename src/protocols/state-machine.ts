@@ -4,13 +4,15 @@ import {
   FENCED_READ,
   operationName,
   toCanonicalJson,
+  type AfterRead,
   type ClientRequest,
   type ClientResponse,
+  type Context,
   type ErrorCode,
   type Fence,
   type Value,
 } from "../runtime/index.ts";
-import { migrate, MIGRATION_COMMANDS } from "./key-migration.ts";
+import { importedKeys, migrate, MIGRATION_COMMANDS } from "./key-migration.ts";
 
 /**
  * A key-value store as a deterministic state machine, in plain data. The same commands in the same order produce the
@@ -43,6 +45,19 @@ export function requestErrorOf(request: ClientRequest): ErrorCode | undefined {
   if (request.f === "read" || request.f === "write" || request.f === FENCED_READ) return undefined;
   if (request.f !== "cas") return MIGRATION_COMMANDS.includes(request.f) ? undefined : "unknown-operation";
   return Array.isArray(request.value) && request.value.length === 2 ? undefined : "cas-takes-a-pair";
+}
+
+/** Passes the records that a logged command stores to the node's storage engine. */
+export function putRecords(command: ClientRequest | null, ctx: Context): void {
+  // A write without a key only carries data for another protocol, such as a write set.
+  if ((command?.f === "write" || command?.f === "cas") && command.key !== "") ctx.disk.put(command.key);
+  else if (command?.f === "import-keys") for (const key of importedKeys(command)) ctx.disk.put(key);
+}
+
+/** Returns the sender for the response to a command, which waits until the storage engine has read what the command needs. */
+export function afterReadsOf({ f, key, value }: ClientRequest, ctx: Context): AfterRead {
+  if (f === "export-keys") return ctx.afterRead(value as readonly string[]);
+  return f === "read" || f === "cas" || f === FENCED_READ ? ctx.afterRead(key) : ctx;
 }
 
 export function readKey(store: KeyValue, key: string): Value {

@@ -118,6 +118,10 @@ function handle(
       if ((queued & ARRIVED) === 0) completeSync(node.disk, flushInterval(cluster, node));
       node.program.disk?.onDisk?.(node.state, extra, context);
       break;
+    case EventKind.io:
+      kernel.record(kind, node.id, peer, tag, cause, undefined);
+      node.device!.onIo(cluster, node, extra, payload);
+      break;
     case EventKind.disconnect:
       if (node.status === "down") return;
       kernel.record(kind, node.id, peer, tag, cause, undefined);
@@ -200,6 +204,8 @@ function deferIfBusy(
     });
     return true;
   }
+  // `cpuPerEvent` is the cost of the program's handlers.
+  if (kind === EventKind.io) return false;
   const queue = cluster.kernel.queue;
   markUsed(cluster, node, "cost");
   const waitUs = Math.max(0, node.busyUntilUs - queue.nowUs);

@@ -28,6 +28,8 @@ export const EventKind = {
    * events. It is not a real event and is not part of any fingerprint.
    */
   timeMarker: 13,
+  /** A read or a part of a background job, such as a compaction, completed on the node's disk. */
+  io: 14,
 } as const;
 
 export type EventKind = (typeof EventKind)[keyof typeof EventKind];

@@ -15,6 +15,7 @@ export { connectionIdOf, willBeDropped } from "./network/connection-table.ts";
 export { connectionAssumptions } from "./network/connections.ts";
 export type { Condition, Members, ReplicaPhase, ReplicaSlot, Signal, TrafficSplit } from "./node/control.ts";
 export * from "./node/disk.ts";
+export type * from "./node/device.ts";
 export { failureOutcome, pendingMessages, type PendingMessage } from "./network/message-outcome.ts";
 export * from "./event-kind.ts";
 export * from "./faults/fault.ts";

@@ -17,6 +17,7 @@ import { ENGINE } from "./engine.ts";
 import { KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./metrics/known-metrics.ts";
 import { valueAtPath } from "./parse/source-location.ts";
 import type * as ServiceSupport from "./service-support.ts";
+import type * as StorageSupport from "./storage-support.ts";
 
 type LoadedPrograms = Readonly<Record<string, ProgramEntry>>;
 
@@ -42,6 +43,11 @@ export let programs: LoadedPrograms = {};
 /** Undefined as long as only protocols have been loaded. */
 export let serviceSupport: typeof ServiceSupport | undefined;
 
+/** Undefined until all programs have been loaded, or those of a scenario with one of the `STORAGE_SETTINGS`. */
+export let storageSupport: typeof StorageSupport | undefined;
+
+const STORAGE_SETTINGS = [["storage"], ["disk", "iops"], ["disk", "bandwidth"]];
+
 /** The settings that need `serviceSupport` even in a scenario without services. */
 const DEFERRED_SETTINGS = [
   ["assumptions"],
@@ -61,20 +67,28 @@ export function hasDeferredSettings(data: unknown): boolean {
 /**
  * Loads entries of the active registry.
  *
- * @param names - The programs to load. Default: all.
+ * @param selected - The programs to load. Default: all.
+ * @param hasStorage - Whether to load `storageSupport`. Default: true without `selected`.
  * @returns False if they were all loaded already.
  */
-export async function loadPrograms(names: readonly string[] = Object.keys(active)): Promise<boolean> {
+export async function loadPrograms(
+  selected?: readonly string[],
+  hasStorage = selected === undefined,
+): Promise<boolean> {
+  const names = selected ?? Object.keys(active);
   const loaders = names
     .map((name) => active[name])
     .filter((entry): entry is ProgramLoader => typeof entry === "function" && !loadedEntries.has(entry));
   const needsSupport = serviceSupport === undefined && names.some((name) => !Object.hasOwn(protocols, name));
-  if (loaders.length === 0 && !needsSupport) return false;
-  const [modules, support] = await Promise.all([
+  const needsStorage = storageSupport === undefined && hasStorage;
+  if (loaders.length === 0 && !needsSupport && !needsStorage) return false;
+  const [modules, support, storage] = await Promise.all([
     Promise.all(loaders.map((load) => load())),
     needsSupport ? import("./service-support.ts") : undefined,
+    needsStorage ? import("./storage-support.ts") : undefined,
   ]);
   serviceSupport ??= support;
+  storageSupport ??= storage;
   for (const [index, { entry }] of modules.entries()) loadedEntries.set(loaders[index]!, entry);
   loadedByRegistry = new WeakMap();
   setRegistry(active);
@@ -97,7 +111,10 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
   if (systems.some((system) => valueAtPath(system, ["shards"]) !== undefined)) implicit.push(ROUTER_PROGRAM);
   if (systems.some((system) => valueAtPath(system, ["replication"]) !== undefined))
     implicit.push(...STREAM_PROGRAMS);
-  return loadPrograms(areKnown ? [...new Set([...names, ...implicit])] : undefined);
+  const hasStorage = [valueAtPath(data, ["cluster"]), ...systems].some((system) =>
+    STORAGE_SETTINGS.some((path) => valueAtPath(system, path) !== undefined),
+  );
+  return areKnown ? loadPrograms([...new Set([...names, ...implicit])], hasStorage) : loadPrograms();
 }
 
 /** Replaces the active registry for the whole thread. To replace it temporarily, use `withRegistry`. */

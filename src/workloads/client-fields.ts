@@ -23,7 +23,7 @@ import {
   type Program,
 } from "../runtime/index.ts";
 import { createClient } from "./client.ts";
-import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
+import { createKeyChooser, type KeyPattern } from "./key-distribution.ts";
 import { name } from "./workload-fields.ts";
 import {
   MAX_CLIENT_NODES,
@@ -31,6 +31,7 @@ import {
   MAX_ROUNDED_RATE,
   type Arrivals,
   type BuiltClient,
+  type ClientMemory,
   type ClientOptions,
   type LoadShape,
   type OperationGenerator,
@@ -407,13 +408,25 @@ function isShared({ clients }: Pick<ClientFields, "clients">): boolean {
   return typeof clients === "number" && clients > MAX_CLIENT_NODES;
 }
 
-/** Returns a function that maps a random number in [0, 1) to a key. It does not store the names of counted keys. */
+/**
+ * Returns a function that maps a random number in [0, 1) to a key. It does not store the names of counted keys. With
+ * sequential keys, the clients of a group take turns, and each operation starts at the next key.
+ */
 export function createKeyPicker(
-  keys: number | readonly string[],
-  popularity: KeyDistribution,
-): (random: number) => string {
-  const choose = createKeyChooser(typeof keys === "number" ? keys : keys.length, popularity);
-  return (random) => (typeof keys === "number" ? keyName(choose(random), keys) : keys[choose(random)]!);
+  options: KeyOptions,
+): (random: number, memory: ClientMemory, step?: number) => string {
+  const { keys, keyDistribution: pattern } = options;
+  const [count, clients] = [typeof keys === "number" ? keys : keys.length, clientCountOf(options)];
+  const choose = pattern.kind === "sequential" ? undefined : createKeyChooser(count, pattern);
+  return (random, { index, drawn }, step = 0) => {
+    const at = choose?.(random) ?? ((index % clients) + clients * (drawn - 1) + step) % count;
+    return typeof keys === "number" ? keyName(at, keys) : keys[at]!;
+  };
+}
+
+export interface KeyOptions extends Pick<ClientFields, "clients"> {
+  readonly keys: number | readonly string[];
+  readonly keyDistribution: KeyPattern;
 }
 
 export function keyNamesOf(keys: number | readonly string[]): readonly string[] {

@@ -5,6 +5,9 @@ export type KeyDistribution =
   | { readonly kind: "uniform" }
   | { readonly kind: "zipf"; readonly alpha: number };
 
+/** How clients choose keys: at random, or in order. */
+export type KeyPattern = KeyDistribution | { readonly kind: "sequential" };
+
 /** Maps a random number in [0, 1) to a key index in [0, count). Key 0 is the most popular. */
 export type KeyChooser = (random: number) => number;
 

@@ -7,10 +7,11 @@ import {
   clientNamesOf,
   clientProblems,
   createKeyPicker,
+  type KeyOptions,
   stepFields,
   type ScriptEntry,
 } from "./client-fields.ts";
-import { createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
+import { createWeightedChooser } from "./key-distribution.ts";
 import { keyArgument, name, keyDistributionSchema } from "./workload-fields.ts";
 import {
   freshNumber,
@@ -89,7 +90,7 @@ const schema = z.strictObject({
   keyDistribution: keyDistributionSchema
     .prefault("uniform")
     .describe(
-      "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
+      "Distribution of key accesses: `uniform`, `sequential`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
     ),
   ...behavior,
   script: z
@@ -134,16 +135,11 @@ export const keyValue: WorkloadKind<Options> = {
     ),
 };
 
-function choicesOf({
-  mix,
-  endpointMix,
-  keys,
-  keyDistribution: distribution,
-  script,
-}: Options): OperationGenerator {
+function choicesOf(options: Options): OperationGenerator {
+  const { mix, endpointMix, script } = options;
   const choices = endpointMix ?? KEY_VALUE_OPERATIONS.map((f) => ({ f, weight: mix[f] ?? 0 }));
   const hasUpdates = mix.update !== undefined;
-  return createChoices(choices, hasUpdates, keys, distribution, largestNumber(script.map(toOperation)));
+  return createChoices(choices, hasUpdates, options, largestNumber(script.map(toOperation)));
 }
 
 /** Returns the largest number in the script. Generated values start above it to stay unique. */
@@ -155,16 +151,15 @@ function largestNumber(scripted: readonly Operation[]): number {
 function createChoices(
   mix: EndpointMix,
   hasUpdates: boolean,
-  keys: number | readonly string[],
-  distribution: KeyDistribution,
+  keys: KeyOptions,
   largestScripted: number,
 ): OperationGenerator {
-  const pickKey = createKeyPicker(keys, distribution);
+  const pickKey = createKeyPicker(keys);
   const chooseType = createWeightedChooser(mix.map((choice) => choice.weight));
   return {
     draw(random, memory) {
       const typeDraw = random();
-      const key = pickKey(random());
+      const key = pickKey(random(), memory);
       const { f, endpoint } = mix[chooseType(typeDraw)]!;
       if (f === "update") return { f: "read", key, value: null, isUpdate: true };
       if (f === "delete") return deletionOf(key);

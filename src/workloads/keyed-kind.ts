@@ -10,7 +10,7 @@ import {
   stepFields,
   type ScriptEntry,
 } from "./client-fields.ts";
-import { createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
+import { createWeightedChooser, type KeyPattern } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
 import type { ClientMemory, OperationGenerator, WorkloadKind } from "./workload.ts";
 
@@ -54,7 +54,7 @@ export interface GeneratedOperation {
 interface KeyedOptions {
   readonly mix: Readonly<Record<string, number>>;
   readonly keys: number | string[];
-  readonly keyDistribution: KeyDistribution;
+  readonly keyDistribution: KeyPattern;
   readonly script: (ScriptEntry & object)[];
 }
 
@@ -132,8 +132,8 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   kind: KeyedKind<M, Fields>,
   options: Options,
 ): OperationGenerator {
-  const { mix, keys, keyDistribution: distribution, script } = options;
-  const pickKey = createKeyPicker(keys, distribution);
+  const { mix, script } = options;
+  const pickKey = createKeyPicker(options);
   const types = Object.keys(mix) as M[];
   const chooseType = createWeightedChooser(Object.values(mix));
   const scripted = script.map((entry) => toOperation(entry, kind.forms));
@@ -141,7 +141,7 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   return {
     draw(random, memory) {
       const opType = types[chooseType(random())]!;
-      const key = pickKey(random());
+      const key = pickKey(random(), memory);
       return { key, ...draw(opType, key, random(), memory) };
     },
     isReadOnly: ({ f }) => f === "read",

@@ -130,21 +130,15 @@ function styleProblems({ style, script }: Options): WorkloadProblem[] {
   );
 }
 
-function choicesOf({
-  style,
-  length,
-  mix,
-  keys,
-  keyDistribution: distribution,
-  script,
-}: Options): OperationGenerator {
-  const pickKey = createKeyPicker(keys, distribution);
+function choicesOf(options: Options): OperationGenerator {
+  const { style, length, mix, script } = options;
+  const pickKey = createKeyPicker(options);
   const largestScripted = largestNumber(script);
   const readFraction = mix.read / (mix.read + mix.write);
   const [minValue, maxValue] = length;
-  const drawStep = (random: () => number, memory: ClientMemory): MicroOperation => {
+  const drawStep = (random: () => number, memory: ClientMemory, step: number): MicroOperation => {
     const typeDraw = random();
-    const key = pickKey(random());
+    const key = pickKey(random(), memory, step);
     return typeDraw < readFraction
       ? ["r", key, null]
       : [WRITES[style], key, freshNumber(memory, largestScripted)];
@@ -152,7 +146,7 @@ function choicesOf({
   return {
     draw(random, memory) {
       const count = minValue + Math.floor(random() * (maxValue - minValue + 1));
-      const value = Array.from({ length: count }, () => drawStep(random, memory));
+      const value = Array.from({ length: count }, (_, step) => drawStep(random, memory, step));
       return { f: TRANSACTION, key: "", value };
     },
     isReadOnly: ({ value }) => isReadOnlyTransaction(value),

@@ -1,7 +1,7 @@
 import { identifier, NAME } from "../runtime/index.ts";
 import * as z from "zod";
 import { ok, type QuantityError, type Result } from "../base/index.ts";
-import type { KeyDistribution } from "./key-distribution.ts";
+import type { KeyPattern } from "./key-distribution.ts";
 
 export { identifier as name, NAME };
 
@@ -12,21 +12,22 @@ export { identifier as name, NAME };
 export const keyArgument = identifier.describe("Key to operate on.");
 
 const MAX_ALPHA = 10;
+const KEY_PATTERNS = ["uniform", "zipf(0.99)", "sequential"];
 
 /** The schema of a key distribution, such as `uniform` or `zipf(0.99)`. */
 export const keyDistributionSchema = z
   .string()
-  .transform((text, context): KeyDistribution => {
+  .transform((text, context): KeyPattern => {
     const parsed = parseKeyDistribution(text.trim());
     if (parsed.ok) return parsed.value;
     const params = { found: JSON.stringify(text), accepted: parsed.error.accepted };
     context.addIssue({ code: "custom", message: parsed.error.problem, params });
     return z.NEVER;
   })
-  .meta({ title: "a key distribution", forms: ["uniform", "zipf(0.99)"] });
+  .meta({ title: "a key distribution", forms: KEY_PATTERNS });
 
-function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityError> {
-  if (text === "uniform") return ok({ kind: "uniform" });
+function parseKeyDistribution(text: string): Result<KeyPattern, QuantityError> {
+  if (text === "uniform" || text === "sequential") return ok({ kind: text });
   const match = /^zipf\(\s*(\d*\.?\d+)\s*\)$/.exec(text);
   const alpha = match === null ? Number.NaN : Number(match[1]);
   if (alpha >= 0 && alpha <= MAX_ALPHA) return ok({ kind: "zipf", alpha });
@@ -34,7 +35,7 @@ function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityErr
     match === null
       ? `"${text}" is not a key distribution`
       : `the exponent ${match[1]} must be from 0 to ${MAX_ALPHA}`;
-  return { ok: false, error: { problem, accepted: ["uniform", "zipf(0.99)"] } };
+  return { ok: false, error: { problem, accepted: KEY_PATTERNS } };
 }
 
 /**

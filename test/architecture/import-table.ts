@@ -12,7 +12,17 @@ interface Layer {
 }
 
 const programs = ["protocols", "services", "controllers", "workloads"];
-const belowScenario = ["base", "history", "kernel", "runtime", "metrics", "rpc", ...programs, "checkers"];
+const belowScenario = [
+  "base",
+  "history",
+  "kernel",
+  "runtime",
+  "metrics",
+  "rpc",
+  "storage",
+  ...programs,
+  "checkers",
+];
 const belowFrontEnds = [
   ...belowScenario,
   "checkers/report",
@@ -30,6 +40,7 @@ const table: Record<string, Layer> = {
   kernel: { layers: ["base"], packages: ["seedrandom"] },
   runtime: { layers: ["base", "kernel", "history"], packages: ["zod"] },
   metrics: { layers: ["base", "kernel", "runtime", "history"], packages: [] },
+  storage: { layers: ["base", "kernel", "runtime"], packages: ["zod"] },
   rpc: { layers: ["base", "runtime"], packages: ["zod"] },
   protocols: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
   services: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },

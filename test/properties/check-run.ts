@@ -160,6 +160,9 @@ export const OUTCOMES = [
   "deduplicated",
 ];
 
+/** The gauges that no program declares. */
+const SIMULATOR_GAUGES = ["queued", "stored-bytes", "unwritten-bytes", "level0-files"];
+
 function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
   const failures = new Map<string, string>();
   let previous: Float64Array | undefined;
@@ -169,7 +172,7 @@ function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
       const { program, name: nodeName } = nodes[node]!;
       const value = values[column]!;
       const min =
-        name === "queued" || program.metrics?.measures?.[name]?.kind === "gauge"
+        SIMULATOR_GAUGES.includes(name) || program.metrics?.measures?.[name]?.kind === "gauge"
           ? 0
           : (previous?.[column] ?? 0);
       if (!(value >= min - 1e-6 && value < Infinity))

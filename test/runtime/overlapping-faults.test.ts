@@ -101,7 +101,7 @@ describe("disks", () => {
     const disk = createDisk();
     for (const value of ["lazy", "immediate"]) {
       issueWrite(disk, { do: "write", cell: "vote", value });
-      issueSync(disk, 0, value === "immediate", 0, 0);
+      issueSync(disk, 0, value === "immediate");
       completeSync(disk, 0);
     }
     loseUnsynced(disk, 1);

@@ -16,6 +16,7 @@ import { discovery } from "./discovery.ts";
 import { replicaSets } from "./replica-sets.ts";
 import { shards } from "./shards.ts";
 import { routes } from "./routes.ts";
+import { storage } from "./storage.ts";
 import { retries } from "./retries.ts";
 import { commandOf, Sweeper } from "./sweeps.ts";
 import { formatFigureValue, tableHead, tableRow } from "./table.ts";
@@ -39,6 +40,7 @@ const experiments = [
   ...shards,
   ...routes,
   ...cost,
+  ...storage,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

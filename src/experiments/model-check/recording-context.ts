@@ -129,6 +129,11 @@ export class RecordingContext implements Context {
    * Records whether the client's operation succeeded. The response itself is dropped, because the model checker does
    * not model clients.
    */
+  /** A read's delay adds no interleavings, because any message or timer can already be late. */
+  afterRead(): this {
+    return this;
+  }
+
   respond(to: NodeId, response: ClientResponse): void {
     this.send(to, { ...response, kind: "Response" });
   }
@@ -207,7 +212,8 @@ export class RecordingContext implements Context {
         const values = currentDisk().files[file];
         if (values !== undefined && values.length >= count) foldList(values, count, result);
       },
-      sync: (token) => void issueSync(currentDisk(), token, false, 0, 0),
+      sync: (token) => void issueSync(currentDisk(), token, false),
+      put() {},
     };
   }
 }

@@ -110,7 +110,10 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
       };
     },
   },
-  store: { contents: ({ copies }) => new Map(Array.from(copies, ([key, { value }]) => [key, value])) },
+  store: {
+    usesEngine: true,
+    contents: ({ copies }) => new Map(Array.from(copies, ([key, { value }]) => [key, value])),
+  },
   replication: { needsMajority: () => true },
   server: { unsupportedOperations: ["cas"] },
   safety: { invariants },

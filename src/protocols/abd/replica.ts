@@ -16,7 +16,7 @@ export function copyOf(state: AbdState, key: string): Version {
 }
 
 export function onQuery(state: AbdState, from: NodeId, { call, key }: Query, ctx: Context): void {
-  ctx.send<QueryReply>(from, { kind: "QueryReply", call, version: copyOf(state, key) });
+  ctx.afterRead(key).send<QueryReply>(from, { kind: "QueryReply", call, version: copyOf(state, key) });
 }
 
 export function onUpdate(state: AbdState, from: NodeId, message: Update, ctx: Context): void {
@@ -30,6 +30,7 @@ export function adopt(state: AbdState, key: string, version: Version, ctx: Conte
   if (!isNewer(version, copyOf(state, key))) return;
   state.copies.set(key, version);
   ctx.disk.write(`${KEY_CELL}${key}`, version);
+  ctx.disk.put(key);
 }
 
 /**

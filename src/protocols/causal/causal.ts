@@ -79,6 +79,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
     }),
   },
   store: {
+    usesEngine: true,
     keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
     contents: ({ store }) => new Map(Array.from(store, ([key, { value }]) => [key, value])),
     appliedLogs: ({ visible }) => visible.map((length) => ({ length })),

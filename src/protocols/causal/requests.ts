@@ -38,7 +38,7 @@ function respondToRead(state: CausalState, client: NodeId, request: ClientReques
     state.observed.hasEarlyWrite = true;
   const value = state.store.get(key)?.value ?? null;
   const token = usesSessionToken(request) ? { token: tokenForVisible(state) } : {};
-  ctx.respond(client, { session, id, outcome: "ok", value, ...token });
+  ctx.afterRead(key).respond(client, { session, id, outcome: "ok", value, ...token });
 }
 
 /**

@@ -12,6 +12,7 @@ import type { CausalState } from "./state.ts";
 export function appendWrite(state: CausalState, write: Write, ctx: Context): void {
   pushTo(state.logs[write.origin]!, write);
   ctx.disk.append(fileOf(write.origin, ctx), write);
+  ctx.disk.put(write.key);
 }
 
 /** Starts an fsync of the appended writes. If one is already pending, the next fsync covers them. */

@@ -53,8 +53,10 @@ const certification: Program<CertificationState, AnyMessage | Broadcast, Certifi
     settle(state, leader, ctx);
   },
   onTimer(state, name, ctx, key) {
-    if (name === "step") takeStep(state, state.active.get(key)!, ctx);
-    else if (name === "broadcast") broadcast(state, state.active.get(key)!, ctx);
+    if (name === "step") {
+      // A transaction can end while it waits for the disk, before its timer is set.
+      if (state.active.has(key)) takeStep(state, state.active.get(key)!, ctx);
+    } else if (name === "broadcast") broadcast(state, state.active.get(key)!, ctx);
     else multiPaxos.onTimer(state.order, name, ctx, key);
   },
   disk: {
@@ -80,6 +82,7 @@ const certification: Program<CertificationState, AnyMessage | Broadcast, Certifi
     }),
   },
   store: {
+    usesEngine: true,
     contents: ({ versions }) => newestValues(versions),
     appliedLogs: ({ clock }) => [{ length: clock }],
     tokens: () => "ignored",
@@ -142,7 +145,7 @@ function start(options: CertificationOptions, order: PaxosState, ctx: Context): 
     hadConflict: false,
     recent: [],
   };
-  certifyDelivered(state, ctx);
+  certifyDelivered(state, ctx, true);
   return state;
 }
 

@@ -1,9 +1,16 @@
 /** The life of a transaction: optimistic execution on one node, broadcast of its write set, and certification on all. */
 import { valueAt } from "../../base/index.ts";
-import { toKeyString, type ClientRequest, type Context, type NodeId } from "../../runtime/index.ts";
+import {
+  toKeyString,
+  type ClientRequest,
+  type Context,
+  type Disk,
+  type NodeId,
+} from "../../runtime/index.ts";
 import { isProposed, propose } from "../multi-paxos/proposer.ts";
 import {
   appendElement,
+  keysReadBy,
   recordOutcome,
   respond,
   respondIfFinished,
@@ -69,7 +76,10 @@ export function takeStep(state: CertificationState, transaction: Transaction, ct
 
 function proceed(state: CertificationState, transaction: Transaction, ctx: Context): void {
   const { number, client, request, steps, results, writes } = transaction;
-  if (results.length < steps.length) ctx.setTimer("step", ctx.sampleUs(state.options.operationTime), number);
+  if (results.length < steps.length)
+    ctx
+      .afterRead(keysReadBy(steps[results.length]!))
+      .setTimer("step", ctx.sampleUs(state.options.operationTime), number);
   else if (writes.size > 0) broadcast(state, transaction, ctx);
   else {
     remove(state, transaction, ctx);
@@ -103,8 +113,10 @@ export function onBroadcast(state: CertificationState, command: Command, ctx: Co
 /**
  * Certifies the write sets that the log has delivered. All nodes see the same ones in the same order, so they reach the
  * same decisions without a vote (Pedone et al. 2003, §4).
+ *
+ * @param isReplay - Set after a restart, when the storage engine already has the records.
  */
-export function certifyDelivered(state: CertificationState, ctx: Context): void {
+export function certifyDelivered(state: CertificationState, ctx: Context, isReplay = false): void {
   const { log } = state.order;
   while (state.certified < log.length) {
     const command = valueAt(log, state.certified++) as Command | null;
@@ -112,7 +124,7 @@ export function certifyDelivered(state: CertificationState, ctx: Context): void 
     if (command === null || hasEnded(state, command)) continue;
     const { session, id, value: writeSet } = command;
     const conflict = findConflict(state, writeSet);
-    if (conflict === undefined) apply(state, command);
+    if (conflict === undefined) apply(state, command, isReplay ? undefined : ctx.disk);
     else state.aborts++;
     const outcome = conflict === undefined ? { session, id, value: writeSet.result } : { session, id };
     recordOutcome(state.ended, outcome);
@@ -144,11 +156,12 @@ function findConflict(state: CertificationState, { origin, snapshot, writes }: W
   )?.key;
 }
 
-function apply(state: CertificationState, command: Command): void {
+function apply(state: CertificationState, command: Command, disk: Disk | undefined): void {
   const { origin, writes } = command.value;
   const [oldest] = state.active.values();
   const timestamp = ++state.clock;
   for (const { key, value } of writes) {
+    disk?.put(key);
     addVersion(state.versions, key, { timestamp, value }, oldest?.snapshot ?? timestamp);
     if (!state.options.firstCommitterWins) state.localCommits.set(`${origin} ${key}`, timestamp);
   }

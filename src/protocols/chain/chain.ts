@@ -71,6 +71,7 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   },
   server: { checksFences: true },
   store: {
+    usesEngine: true,
     appliedLogs: (state) => (state.kind === "master" ? undefined : [appliedLog(state.log, state.applied)]),
     contents: (state) => (state.kind === "master" ? undefined : state.machine.store),
     log: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),

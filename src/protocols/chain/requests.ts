@@ -1,6 +1,6 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { append, entryAt } from "../replicated-log/log.ts";
-import { readKey, requestErrorOf, toResponse } from "../state-machine.ts";
+import { afterReadsOf, readKey, requestErrorOf, toResponse } from "../state-machine.ts";
 import { headOf, NO_NODE, tailOf, type Configuration } from "./configuration.ts";
 import type { Forward } from "./messages.ts";
 import type { ChainState, ServerState } from "./state.ts";
@@ -42,7 +42,7 @@ function respondToRead(
   { session, id, key }: ClientRequest,
   ctx: Context,
 ): void {
-  ctx.respond(client, { session, id, outcome: "ok", value: readKey(machine.store, key) });
+  ctx.afterRead(key).respond(client, { session, id, outcome: "ok", value: readKey(machine.store, key) });
 }
 
 /**
@@ -94,7 +94,7 @@ export function respondToClients(state: ServerState, ctx: Context): void {
     state.acknowledged++;
     const { command, client } = entryAt(state.log, state.acknowledged)!;
     const result = state.machine.sessions.get(command!.session);
-    if (result?.id === command!.id) ctx.respond(client, toResponse(command!, result));
+    if (result?.id === command!.id) afterReadsOf(command!, ctx).respond(client, toResponse(command!, result));
   }
 }
 

@@ -82,9 +82,15 @@ function stampNow(state: MultiLeaderState, ctx: Context): Stamp {
 function respond(
   state: MultiLeaderState,
   to: NodeId,
-  { session, id }: ClientRequest,
+  { session, id, f, key }: ClientRequest,
   value: Value,
   ctx: Context,
 ): void {
-  sendDurably(state, to, { kind: "Response", session, id, outcome: "ok", value }, ctx);
+  sendDurably(
+    state,
+    to,
+    { kind: "Response", session, id, outcome: "ok", value },
+    ctx,
+    f === "read" ? key : undefined,
+  );
 }

@@ -86,6 +86,7 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
     },
   },
   store: {
+    usesEngine: true,
     contents: valuesOfKeys,
     appliedLogs: ({ options, operationBased }) =>
       options.replication === "operation" ? operationBased.logs : undefined,

@@ -101,6 +101,7 @@ function deliver(state: MultiLeaderState, update: Update, ctx: Context): void {
   applyUpdate(state, update);
   noteLoser(state, update.key, update.effect, ctx);
   ctx.disk.append(UPDATES_FILE, update);
+  ctx.disk.put(update.key);
   state.storage.isDirty = true;
 }
 

@@ -93,5 +93,6 @@ function change(state: MultiLeaderState, key: string, content: unknown, ctx: Con
   state.contents.set(key, content);
   state.stateBased.changed.set(key, version);
   ctx.disk.write(`content ${key}`, { key, content, version } satisfies Stored);
+  ctx.disk.put(key);
   state.storage.isDirty = true;
 }

@@ -78,7 +78,12 @@ interface Storage {
   completed: number;
   /** Whether there are writes that no issued fsync covers. */
   isDirty: boolean;
-  outbox: { readonly sync: number; readonly to: NodeId; readonly message: AnyMessage }[];
+  outbox: {
+    readonly sync: number;
+    readonly to: NodeId;
+    readonly message: AnyMessage;
+    readonly key: string | undefined;
+  }[];
 }
 
 /**
@@ -91,11 +96,18 @@ export function createStorage(): Storage {
   return { issued: 0, completed: 0, isDirty: false, outbox: [] };
 }
 
-export function sendDurably(state: MultiLeaderState, to: NodeId, message: AnyMessage, ctx: Context): void {
+/** Sends a message once all writes so far are durable, and the storage engine has read `key` if it is given. */
+export function sendDurably(
+  state: MultiLeaderState,
+  to: NodeId,
+  message: AnyMessage,
+  ctx: Context,
+  key?: string,
+): void {
   const { storage } = state;
   const sync = storage.isDirty ? storage.issued + 1 : storage.issued;
-  if (sync <= storage.completed) ctx.send(to, message);
-  else storage.outbox.push({ sync, to, message });
+  if (sync <= storage.completed) ctx.afterRead(key ?? []).send(to, message);
+  else storage.outbox.push({ sync, to, message, key });
 }
 
 /** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
@@ -111,6 +123,6 @@ export function onSyncCompleted(state: MultiLeaderState, sync: number, ctx: Cont
   storage.completed = sync;
   const due = storage.outbox.filter((one) => one.sync <= sync);
   storage.outbox = storage.outbox.filter((one) => one.sync > sync);
-  for (const { to, message } of due) ctx.send(to, message);
+  for (const { to, message, key } of due) ctx.afterRead(key ?? []).send(to, message);
   syncWrites(state, ctx);
 }

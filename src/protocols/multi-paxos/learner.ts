@@ -1,6 +1,6 @@
 import { valueAt } from "../../base/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { executeOnce, toResponse } from "../state-machine.ts";
+import { afterReadsOf, putRecords, executeOnce, toResponse } from "../state-machine.ts";
 import type { Chosen, Command, Learn } from "./messages.ts";
 import { writeChosen, type PaxosState } from "./state.ts";
 
@@ -34,10 +34,11 @@ export function learn(state: PaxosState, slot: number, commands: readonly Comman
  */
 function execute(state: PaxosState, command: Exclude<Command, null>, ctx: Context): void {
   const result = executeOnce(state.machine, command);
+  putRecords(command, ctx);
   const waiting = state.clients.get(command.session);
   if (result === undefined || waiting?.id !== command.id) return;
   state.clients.delete(command.session);
-  ctx.respond(waiting.client, toResponse(command, result));
+  afterReadsOf(command, ctx).respond(waiting.client, toResponse(command, result));
 }
 
 export function onLearn(state: PaxosState, from: NodeId, { slot }: Learn, ctx: Context): void {

@@ -98,7 +98,11 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
     },
   },
   server: { checksFences: true },
-  store: { contents: ({ machine }) => machine.store, appliedLogs: ({ log }) => [{ length: log.length }] },
+  store: {
+    usesEngine: true,
+    contents: ({ machine }) => machine.store,
+    appliedLogs: ({ log }) => [{ length: log.length }],
+  },
   replication: {
     roleOf,
     termLabel: "ballot",

@@ -1,6 +1,7 @@
 import {
   describeOperation,
   microOperationsOf,
+  toKeyString,
   TRANSACTION,
   type ClientReply,
   type ClientRequest,
@@ -58,6 +59,11 @@ export interface RequestOutcome {
   readonly id: number;
   /** The result, or undefined if the request was aborted. */
   readonly value?: Value;
+}
+
+/** Returns the keys that a step has to read from the storage engine. */
+export function keysReadBy([f, key]: MicroOperation): string[] {
+  return f === "w" ? [] : [toKeyString(key)];
 }
 
 export function recordOutcome(finished: FinishedRequests, outcome: RequestOutcome): void {

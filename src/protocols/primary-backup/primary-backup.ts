@@ -197,6 +197,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   },
   server: { checksFences: true },
   store: {
+    usesEngine: true,
     contents: ({ machine }) => machine.store,
     displayedState,
     appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],

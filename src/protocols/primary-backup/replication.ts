@@ -3,7 +3,7 @@ import { batchFrom } from "../replicated-log/replication.ts";
 import { entryAt, epochAt, lastIndex } from "../replicated-log/log.ts";
 import type { Append } from "./messages.ts";
 import type { PrimaryBackupState, Progress } from "./state.ts";
-import { executeOnce, toResponse } from "../state-machine.ts";
+import { afterReadsOf, executeOnce, toResponse } from "../state-machine.ts";
 import { triggersBug } from "../bug.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 
@@ -77,7 +77,10 @@ export function applyUpTo(state: PrimaryBackupState, index: number, ctx: Context
     if (command === null) continue;
     const result = executeOnce(state.machine, command);
     if (state.role !== "primary" || epoch !== state.epoch || result === undefined) continue;
-    ctx.respond(client, { ...toResponse(command, result), token: [epoch, state.acknowledged] });
+    afterReadsOf(command, ctx).respond(client, {
+      ...toResponse(command, result),
+      token: [epoch, state.acknowledged],
+    });
   }
 }
 

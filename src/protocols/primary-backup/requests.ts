@@ -111,7 +111,9 @@ function serveRead(
   ctx: Context,
 ): void {
   const token = [epochAt(log, acknowledged), acknowledged];
-  ctx.respond(client, { session, id, outcome: "ok", value: readKey(machine.store, key), token });
+  ctx
+    .afterRead(key)
+    .respond(client, { session, id, outcome: "ok", value: readKey(machine.store, key), token });
 }
 
 /**

@@ -157,6 +157,7 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
     },
   },
   store: {
+    usesEngine: true,
     contents,
     ownsKey,
     tokens: () => "honored",
@@ -235,7 +236,7 @@ function onMessage(state: QuorumState, from: NodeId, message: AnyMessage, ctx: C
       onWriteReply(state, from, message, ctx);
       return;
     case "Read":
-      ctx.send(from, readReply(state, message.operation, message.key));
+      ctx.afterRead(message.key).send(from, readReply(state, message.operation, message.key));
       return;
     case "ReadReply":
       onReadReply(state, from, message, ctx);

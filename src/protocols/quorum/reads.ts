@@ -125,8 +125,10 @@ function readFromFallbacks(
 }
 
 function sendRead(state: QuorumState, operation: number, key: string, to: NodeId, ctx: Context): void {
-  if (to !== state.self) ctx.send<Read>(to, { kind: "Read", operation, key });
-  else onReadReply(state, to, readReply(state, operation, key), ctx);
+  if (to !== state.self) return ctx.send<Read>(to, { kind: "Read", operation, key });
+  const [sender, reply] = [ctx.afterRead(key), readReply(state, operation, key)];
+  if (sender === ctx) onReadReply(state, to, reply, ctx);
+  else sender.send(to, reply);
 }
 
 export function readReply(state: QuorumState, operation: number, key: string): ReadReply {

@@ -37,6 +37,7 @@ export function storeCopy(state: QuorumState, key: string, copy: Copy, ctx: Cont
   updateTrees(state, key, held, merged);
   state.changedKey = key;
   writeCell(state, COPY_CELL + key, merged, ctx);
+  ctx.disk.put(key);
   armTombstone(state, key, merged, ctx);
   if (merged.seen.length > 0) noteConflict(held, copy, key, merged, ctx);
 }

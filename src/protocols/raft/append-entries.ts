@@ -11,7 +11,7 @@ import { resetElectionTimer } from "./timers.ts";
 import { beginReadRound } from "./client-requests.ts";
 import { confirmRounds, lastSendable, sendEntriesTo, sendSnapshotIfNeeded } from "./replication.ts";
 import { finishTransfer } from "./transfer.ts";
-import { executeOnce, toResponse } from "../state-machine.ts";
+import { afterReadsOf, executeOnce, toResponse } from "../state-machine.ts";
 
 /**
  * Handles the AppendEntries RPC on a follower (Figure 2).
@@ -293,7 +293,9 @@ function apply(state: RaftState, entry: Entry, ctx: Context): void {
   if (entry.command === null) return;
   const result = executeOnce(state.machine, entry.command);
   if (result === undefined) return;
-  if (state.forwarding !== undefined) finish(state, toResponse(entry.command, result), ctx);
   const isOurs = state.role === "leader" && entry.term === state.currentTerm;
-  if (isOurs) respond(state, entry.client, toResponse(entry.command, result), ctx);
+  if (!isOurs && state.forwarding === undefined) return;
+  const sender = afterReadsOf(entry.command, ctx);
+  if (state.forwarding !== undefined) finish(state, toResponse(entry.command, result), ctx, sender);
+  if (isOurs) respond(state, entry.client, toResponse(entry.command, result), ctx, sender);
 }

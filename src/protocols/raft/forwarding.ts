@@ -6,7 +6,7 @@
  * - A write is forwarded once. If that leader has failed, the write times out, even if another leader is elected.
  * - A read is forwarded again to each new leader.
  */
-import type { ClientRequest, ClientResponse, Context, NodeId } from "../../runtime/index.ts";
+import type { AfterRead, ClientRequest, ClientResponse, Context, NodeId } from "../../runtime/index.ts";
 import type { ForwardReply } from "./messages.ts";
 import { NO_NODE, type RaftState } from "./state.ts";
 
@@ -59,19 +59,34 @@ export function takeWaiting({
   });
 }
 
-/** Responds to a client, or to the replica that has forwarded the request, which may be this one. */
-export function respond(state: RaftState, to: NodeId, response: ClientResponse, ctx: Context): void {
-  if (state.forwarding === undefined || !ctx.replicas.includes(to)) ctx.respond(to, response);
-  else if (to === ctx.self) finish(state, response, ctx);
-  else ctx.send<ForwardReply>(to, { kind: "ForwardReply", response });
+/**
+ * Responds to a client, or to the replica that has forwarded the request, which may be this one.
+ *
+ * @param sender - Sends the response once the storage engine has read its value.
+ */
+export function respond(
+  state: RaftState,
+  to: NodeId,
+  response: ClientResponse,
+  ctx: Context,
+  sender: AfterRead = ctx,
+): void {
+  if (state.forwarding === undefined || !ctx.replicas.includes(to)) sender.respond(to, response);
+  else if (to === ctx.self) finish(state, response, ctx, sender);
+  else sender.send<ForwardReply>(to, { kind: "ForwardReply", response });
 }
 
 /** Passes a result on to the client, if this node holds the request. */
-export function finish({ forwarding }: RaftState, response: ClientResponse, ctx: Context): void {
+export function finish(
+  { forwarding }: RaftState,
+  response: ClientResponse,
+  ctx: Context,
+  sender: AfterRead = ctx,
+): void {
   const { keys, requests } = forwarding!;
   const key = keys.get(callOf(response));
   if (key === undefined) return;
-  ctx.respond(requests.get(key)!.client, response);
+  sender.respond(requests.get(key)!.client, response);
   ctx.cancelTimer("request", key);
   keys.delete(callOf(response));
   requests.delete(key);

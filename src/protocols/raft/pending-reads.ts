@@ -10,7 +10,13 @@ export function createReadState(): ReadState {
 /** Serves a read from this node's state machine. */
 export function serveRead(state: RaftState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const value = readKey(state.machine.store, request.key);
-  respond(state, client, { session: request.session, id: request.id, outcome: "ok", value }, ctx);
+  respond(
+    state,
+    client,
+    { session: request.session, id: request.id, outcome: "ok", value },
+    ctx,
+    ctx.afterRead(request.key),
+  );
 }
 
 /** Redirects a client, naming the leader if it is known (§8). */

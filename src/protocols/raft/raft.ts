@@ -129,6 +129,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   },
   server: { checksFences: true },
   store: {
+    usesEngine: true,
     contents: ({ machine }) => machine.store,
     migratesKeys: () => true,
     appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],

@@ -3,6 +3,7 @@ import { appendTo, entriesFrom, truncateFrom, lastIndex, type Entry } from "./lo
 import type { RaftMessage } from "./messages.ts";
 import type { RaftState, Storage } from "./state.ts";
 import { resetElectionTimer } from "./timers.ts";
+import { putRecords } from "../state-machine.ts";
 
 /**
  * Persistence (Figure 2: "updated on stable storage before responding to RPCs").
@@ -49,6 +50,7 @@ export function writeVote(state: RaftState, ctx: Context): void {
 export function writeEntry(state: RaftState, entry: Entry, ctx: Context): void {
   addEntry(state, entry);
   ctx.disk.append(LOG_FILE, entry);
+  putRecords(entry.command, ctx);
   state.storage.isDirty = true;
 }
 

@@ -18,6 +18,7 @@ import {
   type NodeId,
   type SyncQueue,
 } from "../../runtime/index.ts";
+import { putRecords } from "../state-machine.ts";
 
 /** An immutable log entry, shared by all nodes that hold it. */
 export interface Entry {
@@ -107,6 +108,7 @@ export function compactLog(log: DurableLog, count: number, result: unknown, ctx:
 export function append(log: DurableLog, entry: Entry, ctx: Context): void {
   pushTo(log.entries, entry);
   ctx.disk.append(FILE, entry);
+  putRecords(entry.command, ctx);
   log.isDirty = true;
 }
 

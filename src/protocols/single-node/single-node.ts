@@ -42,7 +42,14 @@ import {
   sendDurably,
   type DurableLog,
 } from "../replicated-log/log.ts";
-import { executeOnce, readKey, requestErrorOf, toResponse, type SessionStore } from "../state-machine.ts";
+import {
+  afterReadsOf,
+  executeOnce,
+  readKey,
+  requestErrorOf,
+  toResponse,
+  type SessionStore,
+} from "../state-machine.ts";
 import {
   singleNodeCalls,
   singleNodeDemand,
@@ -170,6 +177,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     },
   },
   store: {
+    usesEngine: true,
     contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
     migratesKeys: ({ cdc, idempotency }) => (cdc ?? idempotency) === undefined,
     log: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
@@ -298,7 +306,9 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
   } else if (state.self !== state.server) {
     ctx.respond(from, { session, id, outcome: "redirect", leader: state.server });
   } else if (request.f === "read") {
-    ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
+    ctx
+      .afterRead(key)
+      .respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
   } else if (isDuplicate(state, request, ctx)) {
     state.hasDeduplicated = true;
     // Like the original write, a duplicate is acknowledged only once the log is durable.
@@ -345,7 +355,7 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   for (; state.applied < log.durable; state.applied++) {
     const { command, client } = entryAt(log, state.applied + 1)!;
     const result = executeOnce(machine, command!);
-    if (result !== undefined) ctx.respond(client, toResponse(command!, result));
+    if (result !== undefined) afterReadsOf(command!, ctx).respond(client, toResponse(command!, result));
   }
   const { publisher } = state;
   if (publisher !== undefined && publisher.pollIntervalUs === undefined)

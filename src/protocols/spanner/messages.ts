@@ -126,9 +126,16 @@ export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
 };
 
 /** Sends a message. A message to this node bypasses the network and is handled after the current handler returns. */
-export function sendMessage(state: SpannerState, to: NodeId, message: SpannerMessage, ctx: Context): void {
-  if (to === state.self) state.inbox.push(message);
-  else ctx.send<SpannerMessage>(to, message);
+export function sendMessage(
+  state: SpannerState,
+  to: NodeId,
+  message: SpannerMessage,
+  ctx: Context,
+  readKeys: readonly string[] = [],
+): void {
+  const sender = ctx.afterRead(readKeys);
+  if (to === state.self && sender === ctx) state.inbox.push(message);
+  else sender.send<SpannerMessage>(to, message);
 }
 
 /**

@@ -90,7 +90,7 @@ function onGranted(state: SpannerState, part: Participation, ctx: Context): void
   part.pendingLock = undefined;
   const { key, step } = pendingLock;
   const value = committedValue(state.shard.versions, key);
-  sendMessage(state, coordinatorOf(state, id), { kind: "LockReply", id, step, key, value }, ctx);
+  sendMessage(state, coordinatorOf(state, id), { kind: "LockReply", id, step, key, value }, ctx, [key]);
 }
 
 /**
@@ -171,6 +171,7 @@ export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: C
     return;
   }
   shard.newest = { id, timestamp, keys: apply(shard, part.writes, timestamp) };
+  for (const key of shard.newest.keys) ctx.disk.put(key);
   append(log, { do: "apply", id, timestamp }, { kind: "applied", id }, ctx);
   drop(state, part, ctx);
 }
@@ -239,5 +240,5 @@ function isBlocked(state: SpannerState, { timestamp, keys }: BlockedRead): boole
 function serve(state: SpannerState, { from, number, timestamp, keys }: BlockedRead, ctx: Context): void {
   const { versions } = state.shard;
   const values = keys.map((key) => [key, committedValue(versions, key, timestamp)] as const);
-  sendMessage(state, from, { kind: "ReadReply", number, values }, ctx);
+  sendMessage(state, from, { kind: "ReadReply", number, values }, ctx, keys);
 }

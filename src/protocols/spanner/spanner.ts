@@ -163,6 +163,7 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     },
   },
   store: {
+    usesEngine: true,
     contents: ({ shard }) => newestValues(shard.versions),
     ownsKey: (state, key) => shardOf(state, key) === state.self,
   },

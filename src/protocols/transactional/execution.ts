@@ -12,6 +12,7 @@ import {
   recordOutcome,
   respond,
   toClientResult,
+  keysReadBy,
   type RequestOutcome,
 } from "../multi-version/requests.ts";
 import type { OutcomeRecord, Transaction, TransactionalState } from "./state.ts";
@@ -25,7 +26,9 @@ export function scheduleStep(state: TransactionalState, transaction: Transaction
     resume(state, commit(state, transaction, ctx), ctx);
     return;
   }
-  ctx.setTimer("step", ctx.sampleUs(state.options.operationTime), transaction.number);
+  ctx
+    .afterRead(keysReadBy(nextStep(transaction)))
+    .setTimer("step", ctx.sampleUs(state.options.operationTime), transaction.number);
 }
 
 /**
@@ -237,6 +240,7 @@ function write(
   ctx: Context,
 ): void {
   ctx.disk.append(LOG_FILE, record);
+  for (const [key] of record.writes) ctx.disk.put(key);
   queueUntilSynced(state, number, ctx, firstOf);
 }
 

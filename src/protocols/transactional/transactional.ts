@@ -90,7 +90,11 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     if (message.kind === "Request") onRequest(state, from, message, ctx);
     else if (message.kind === "Forward") onRequest(state, message.client, message.request, ctx);
   },
-  onTimer: (state, _name, ctx, number) => takeStep(state, state.active.get(number)!, ctx),
+  onTimer(state, _name, ctx, number) {
+    // A transaction can be aborted while it waits for the disk, before its timer is set.
+    const transaction = state.active.get(number);
+    if (transaction?.status === "running") takeStep(state, transaction, ctx);
+  },
   disk: { onDisk: (state, _token, ctx) => resume(state, onSyncCompleted(state, ctx), ctx) },
   timing: { workTimers: ["step"], readsWallClock: () => false },
   config: {
@@ -122,7 +126,10 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
       };
     },
   },
-  store: { contents: ({ isPrimary, versions }) => (isPrimary ? newestValues(versions) : undefined) },
+  store: {
+    usesEngine: true,
+    contents: ({ isPrimary, versions }) => (isPrimary ? newestValues(versions) : undefined),
+  },
   replication: {
     roleOf: ({ isPrimary }) => ({ role: isPrimary ? "primary" : "spare", term: 0 }),
     roles: ["primary", "spare"],

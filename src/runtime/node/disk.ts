@@ -8,10 +8,11 @@ import {
   truncate,
   type AppendList,
 } from "../../base/index.ts";
-import { sampleUs, type Distribution } from "../../kernel/index.ts";
+import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import type { Durable } from "../program/program.ts";
 import type { Cluster } from "../cluster.ts";
 import { EventKind } from "../event-kind.ts";
+import type { Device, DeviceQueue } from "./device.ts";
 import type { Node } from "./node.ts";
 import { removeSlot } from "./timers.ts";
 import { markUsed } from "../faults/unused-faults.ts";
@@ -22,7 +23,7 @@ import { markUsed } from "../faults/unused-faults.ts";
  */
 export const ENDLESS_STALL_US = 1_100_000_000_000_000;
 
-/** The sync latency and flush policy of a disk. */
+/** The speed and flush policy of a disk. */
 export interface DiskSpec {
   readonly fsyncLatency: Distribution;
   /**
@@ -30,13 +31,19 @@ export interface DiskSpec {
    * interval, in microseconds. If omitted, every sync makes its writes durable.
    */
   readonly flushIntervalUs?: number;
+  /** Set if the disk has a storage engine or one of the limits below. Without it, only syncs take time. */
+  readonly device?: Device;
+  /** Operations per second and bytes per microsecond. Default: unlimited. */
+  readonly iops?: number | undefined;
+  readonly bytesPerUs?: number | undefined;
+  readonly readLatency?: Distribution | undefined;
 }
 
 /**
  * A node's disk, as plain data. It holds cells (named values that each write replaces) and append-only files. A write
  * is durable only once a sync issued after it has completed.
  *
- * The model omits bandwidth, seeks, page cache reads, and writes that reach the disk without a sync.
+ * The model omits writes that reach the disk without a sync.
  */
 export interface DiskState {
   cells: PersistentMap<string, unknown>;
@@ -74,6 +81,8 @@ export interface DiskState {
    * acknowledged.
    */
   interval?: number;
+  /** The state of the disk's `Device`, once it has been used. */
+  queue?: DeviceQueue;
 }
 
 export type DiskWrite =
@@ -108,31 +117,31 @@ export function issueWrite(disk: DiskState, write: DiskWrite): void {
 }
 
 /**
- * Returns the time until a busy disk has completed its syncs, in microseconds. A stall without an end has no remaining
+ * Returns when a disk will have completed its work, in microseconds. The end of a write stall is not known, so its
+ * writes are assumed to need as long as they have waited.
+ */
+export function diskBusyUntilUs(disk: DiskState | undefined, nowUs: number): number {
+  if (disk?.queue === undefined) return disk?.busyUntilUs ?? 0;
+  const { freeUs, waitingSinceUs = Infinity } = disk.queue;
+  return Math.max(disk.busyUntilUs, Math.ceil(freeUs), 2 * nowUs + 1 - waitingSinceUs);
+}
+
+/**
+ * Returns the time until a busy disk has completed its work, in microseconds. A stall without an end has no remaining
  * time, so its elapsed time is counted instead, and the backlog grows.
  */
-export function diskBacklogUs(
-  { busyUntilUs, stalledUntilUs, stalledSinceUs }: DiskState,
-  nowUs: number,
-): number {
-  return stalledUntilUs === ENDLESS_STALL_US
+export function diskBacklogUs(disk: DiskState, nowUs: number): number {
+  const { stalledUntilUs, stalledSinceUs } = disk;
+  const busyUntilUs = diskBusyUntilUs(disk, nowUs);
+  return stalledUntilUs === ENDLESS_STALL_US && busyUntilUs >= stalledUntilUs
     ? busyUntilUs - stalledUntilUs + nowUs - stalledSinceUs!
     : busyUntilUs - nowUs;
 }
 
-/** Queues a sync behind the others and returns its completion time, in microseconds. */
-export function issueSync(
-  disk: DiskState,
-  token: number,
-  isForced: boolean,
-  nowUs: number,
-  latencyUs: number,
-): number {
-  const startUs = Math.max(nowUs, disk.busyUntilUs, disk.stalledUntilUs);
-  disk.busyUntilUs = startUs + latencyUs;
+/** Queues a sync of all writes so far behind the others. */
+export function issueSync(disk: DiskState, token: number, isForced: boolean): void {
   const upTo = disk.issued;
   disk.syncs.push(isForced ? { token, upTo, isForced } : { token, upTo });
-  return disk.busyUntilUs;
 }
 
 /**
@@ -240,14 +249,33 @@ function fileOf(disk: DiskState, file: string): AppendList<unknown> {
 /** Issues a sync of a node's disk. `latency` overrides the disk's `fsyncLatency`. */
 export function sync(cluster: Cluster, node: Node, token: number, latency?: Distribution): void {
   const { fsyncLatency: defaultLatency, flushIntervalUs } = diskOf(cluster, node);
-  const stream = (node.diskStream ??= cluster.kernel.streams.get(`disk:${node.name}`));
-  const sampledUs = sampleUs(latency ?? defaultLatency, stream);
-  const latencyUs = slowedSyncUs(node, sampledUs);
-  if (latencyUs !== sampledUs) markUsed(cluster, node, "slow-disk");
+  const latencyUs = slowedUs(
+    cluster,
+    node,
+    sampleUs(latency ?? defaultLatency, diskStreamOf(cluster, node)),
+    true,
+  );
   if (cluster.nowUs < node.disk.stalledUntilUs) cluster.recorder.unusedFaults.delete(node.disk.stalledBy!);
-  const isForced = flushIntervalUs !== undefined && latency !== undefined;
-  const doneUs = issueSync(node.disk, token, isForced, cluster.nowUs, latencyUs);
-  scheduleSync(cluster, node, doneUs, token, cluster.kernel.current);
+  issueSync(node.disk, token, flushIntervalUs !== undefined && latency !== undefined);
+  if (node.device === undefined) scheduleSyncAfter(cluster, node, cluster.nowUs, token, latencyUs);
+  else node.device.sync(cluster, node, token, latencyUs);
+}
+
+/** Schedules the end of a sync that can start at `readyUs`, once the earlier syncs have ended. */
+export function scheduleSyncAfter(
+  cluster: Cluster,
+  node: Node,
+  readyUs: number,
+  token: number,
+  latencyUs: number,
+): void {
+  const { disk } = node;
+  disk.busyUntilUs = Math.max(readyUs, disk.busyUntilUs, disk.stalledUntilUs) + latencyUs;
+  scheduleSync(cluster, node, disk.busyUntilUs, token, cluster.kernel.current);
+}
+
+export function diskStreamOf({ kernel }: Cluster, node: Node): RandomStream {
+  return (node.diskStream ??= kernel.streams.get(`disk:${node.name}`));
 }
 
 /**
@@ -272,7 +300,7 @@ export function flushInterval(cluster: Cluster, node: Node): number | undefined 
   return stalled;
 }
 
-function diskOf({ spec }: Cluster, node: Node): DiskSpec {
+export function diskOf({ spec }: Cluster, node: Node): DiskSpec {
   return node.spec.disk ?? spec.disk;
 }
 
@@ -292,6 +320,7 @@ export function updateStall(cluster: Cluster, node: Node): void {
   disk.stalledUntilUs = last.untilUs;
   disk.stalledBy = last.id;
   if (disk.busyUntilUs > queue.nowUs) disk.busyUntilUs += shiftUs;
+  node.device?.onStall(cluster, node, shiftUs);
   // Select only syncs that the disk is still working on. A completed sync that is waiting for the CPU has flags set in
   // its `kind`, so it does not match.
   const inFlight = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
@@ -312,14 +341,19 @@ function scheduleSync(cluster: Cluster, node: Node, doneUs: number, token: numbe
   node.syncSlots.push(slot);
 }
 
-/** Applies the active `disk-slow` faults to the latency of a sync. */
-function slowedSyncUs({ outages }: Node, latencyUs: number): number {
+/**
+ * Applies the active `disk-slow` faults to a time in microseconds. Their added delay applies only to a latency, which is
+ * also rounded, and not to the time that an operation occupies the disk.
+ */
+export function slowedUs(cluster: Cluster, node: Node, timeUs: number, isLatency: boolean): number {
   let factor = 1;
   let addUs = 0;
-  for (const outage of outages) {
+  for (const outage of node.outages) {
     if (outage.kind !== "slow-disk") continue;
     factor *= outage.factor;
     addUs += outage.addUs;
   }
-  return Math.round(latencyUs * factor) + addUs;
+  const slowed = isLatency ? Math.round(timeUs * factor) + addUs : timeUs * factor;
+  if (slowed !== timeUs) markUsed(cluster, node, "slow-disk");
+  return slowed;
 }

@@ -25,6 +25,7 @@ export function crash(cluster: Cluster, node: Node): void {
   node.deferred = [];
   node.outages = node.outages.filter((outage) => outage.kind !== "paused");
   disarm(cluster, node);
+  node.device?.onCrash(cluster, node);
   updateWorkClock(cluster, node);
   if (loseUnsynced(node.disk, flushInterval(cluster, node))) markUsed(cluster, node, "lie");
   if (state !== undefined)
@@ -89,6 +90,7 @@ export function restart(cluster: Cluster, node: Node): void {
   node.startedUs = cluster.nowUs;
   cluster.recorder.note(node.id, "status", "up", 0);
   cluster.monitors.onRestart(node.id);
+  node.device?.onRestart(cluster, node);
   const context = cluster.contexts[node.id]!;
   const { live, atStart } = splitSettings(node, node.changed ?? {});
   // Programs cache what they derive from their options by identity, so unchanged options must not be copied.

@@ -3,6 +3,7 @@ import type { EventFields, RandomStream } from "../../kernel/index.ts";
 import { createClock, INITIAL_WORK_CLOCK, type Clock, type WorkClock } from "./clock.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ReplicaPhase, ReplicaSlot } from "./control.ts";
+import type { Device } from "./device.ts";
 import { createDisk, type DiskSpec, type DiskState } from "./disk.ts";
 import type { StatedSizes } from "../network/message-size.ts";
 import type { Groups } from "../groups.ts";
@@ -194,6 +195,8 @@ export class Node implements NodeState {
   readonly name: string;
   readonly isReplica: boolean;
   readonly program: Program;
+  /** Set for a replica whose disk has a queue or a storage engine. */
+  readonly device: Device | undefined;
   /** The random stream of the node's program, created on first use. */
   stream: RandomStream | undefined;
   /** The random stream for disk latencies, created on first use. */
@@ -245,6 +248,7 @@ export class Node implements NodeState {
     this.name = spec.name;
     this.isReplica = spec.kind === "replica";
     this.program = spec.program;
+    this.device = this.isReplica ? (spec.disk ?? cluster.spec.disk).device : undefined;
     this.stream = before?.stream;
     this.diskStream = before?.diskStream;
     const { timers, timing: { workTimers = [] } = {} } = spec.program;

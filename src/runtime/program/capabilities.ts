@@ -249,6 +249,8 @@ export interface StoreCapability<S, O> {
    * session.
    */
   readonly ignoresSessions?: true;
+  /** Whether the program calls `Disk.put` and `Context.afterRead` for its records, so that it accepts a storage engine. */
+  readonly usesEngine?: true;
   /** Whether the program executes the commands with which a shard router moves keys. Default: false. */
   migratesKeys?(options: O): boolean;
   /** The number of commands in `log` that this process knows to be committed: their result may be sent to clients. Default: all. */

@@ -14,6 +14,7 @@ import { callsInDoubt } from "../network/message-outcome.ts";
 import type { Node, NodeStatus } from "../node/node.ts";
 import { isUnusedShard } from "../node/shard-use.ts";
 import type {
+  AfterRead,
   ClientReply,
   ClientRequest,
   ClientResponse,
@@ -76,6 +77,11 @@ export class NodeContext implements Context {
 
   get disk(): Disk {
     return (this.#disk ??= new NodeDisk(this.#cluster, this.#node));
+  }
+
+  afterRead(keys: string | readonly string[]): AfterRead {
+    const node = this.#node;
+    return node.device?.afterRead(this.#cluster, node, typeof keys === "string" ? [keys] : keys) ?? this;
   }
 
   /** Computed lazily, because the lists of all nodes together are quadratic in the cluster size. */
@@ -310,6 +316,10 @@ class NodeDisk implements Disk {
 
   append(file: string, value: unknown): void {
     issueWrite(this.#node.disk, { do: "append", file, value });
+  }
+
+  put(key: string): void {
+    this.#node.device?.put(this.#cluster, this.#node, key);
   }
 
   compact(file: string, count: number, result: unknown): void {

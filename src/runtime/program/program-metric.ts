@@ -75,6 +75,8 @@ export interface MeasuredSpan {
   readonly durationUs: number;
   /** Returns the increase of a counter, summed over `nodes` (default: all selected), or null if none of them has it. */
   increase(measure: string, nodes?: readonly Node[]): number | null;
+  /** Returns the value of a disk's gauge at the end of the span, summed over the nodes, or null if none of them has it. */
+  atEnd(measure: string): number | null;
   /** Like `increase`, but omits the time in which the shard of a node was not in use. */
   increaseInUse(measure: string, nodes?: readonly Node[]): number | null;
 }

@@ -289,6 +289,11 @@ export interface Context {
    */
   workTime(): number;
   readonly disk: Disk;
+  /**
+   * Reads keys through the node's storage engine, and returns an object whose methods take effect once that is done. A
+   * crash discards the call. Without an engine, or if all pages are cached, the result is this context.
+   */
+  afterRead(keys: string | readonly string[]): AfterRead;
   /** Annotates the current event for display, metrics and key events. Examples of `kind` are `role` and `commit`. */
   annotate(kind: string, text: string, value?: number): void;
   /**
@@ -325,12 +330,20 @@ export interface Context {
   record(entry: ClientEntry): void;
 }
 
+/** A message to the node itself reaches `onMessage` without passing through the network. */
+export type AfterRead = Pick<Context, "send" | "respond" | "setTimer">;
+
 /** A node's disk. Writes are ordered; they survive a crash once a sync issued after them has completed. */
 export interface Disk {
   /** Replaces the value of a cell, which is a single named value on the disk. */
   write(cell: string, value: unknown): void;
   /** Adds a value to the end of a file. */
   append(file: string, value: unknown): void;
+  /**
+   * Declares that a write of a cell or file stores a record under `key`. The record has the size `valueSize`, and enters
+   * the node's storage engine, which may delay the next sync. It changes no content.
+   */
+  put(key: string): void;
   /**
    * Compacts a file by replacing its first `count` values with a snapshot, `result` (see `foldList`). Does nothing if
    * fewer than `count` values are durable. Code that reads the file after a restart must start from the snapshot.

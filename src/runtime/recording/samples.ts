@@ -10,7 +10,7 @@ import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
 import { SeriesTable, type NodeRange, type SavedSeries } from "./series-table.ts";
 import type { Network } from "../network/network.ts";
-import { diskBacklogUs } from "../node/disk.ts";
+import { diskBacklogUs, diskBusyUntilUs } from "../node/disk.ts";
 import type { Node } from "../node/node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/program.ts";
 import type { Measure } from "../program/program-view.ts";
@@ -101,6 +101,7 @@ export interface SampleColumn {
    *   that are blocked by a pause.
    * - `delayed`: a counter of the requests that arrived while the replica was paused or its CPU was busy. This counter
    *   does not exist if the program has its own `waited` counter.
+   * - The `Device.measures` of its disk.
    */
   readonly name: string;
   /**
@@ -176,7 +177,11 @@ export class Samples {
     this.#plans = nodes.map((node, id) => {
       const previous = nodes[id - 1]?.spec;
       const { program, options, kind } = node.spec;
-      const isSame = previous?.program === program && previous.options === options && previous.kind === kind;
+      const isSame =
+        previous?.program === program &&
+        previous.options === options &&
+        previous.kind === kind &&
+        nodes[id - 1]!.device === node.device;
       return isSame ? plan : (plan = planSampling(node, isMeasured, isService));
     });
     this.#fleets = fleets;
@@ -485,7 +490,7 @@ interface SamplingPlan {
 type NodeReader = (node: Node, nowUs: number) => number;
 
 function planSampling(
-  { program, spec, isReplica }: Node,
+  { program, spec, isReplica, device }: Node,
   isMeasured: boolean,
   isService: boolean,
 ): SamplingPlan {
@@ -507,6 +512,8 @@ function planSampling(
     }
     builtIn.set("queued", gaugeReader(program, "queued"));
     if (declared["waited"] === undefined) builtIn.set("delayed", ({ delayed }) => delayed);
+    for (const name of device?.measures ?? [])
+      builtIn.set(name, (node, nowUs) => device!.measure(node, nowUs)[name]!);
   }
   return {
     names: [...measures.map(({ name }) => name), ...builtIn.keys()],
@@ -547,7 +554,7 @@ function slopeOf({ state, status, held }: Node, measure: Measure): number {
 /** Whether a node has no work for its CPU or disk, and its measures only follow their slopes until its next event. */
 function isSteady(node: Node, nowUs: number): boolean {
   const { program, state } = node;
-  if (node.cpuRequests > 0 || node.busyUntilUs > nowUs || (node.usedDisk?.busyUntilUs ?? 0) > nowUs)
+  if (node.cpuRequests > 0 || node.busyUntilUs > nowUs || diskBusyUntilUs(node.usedDisk, nowUs) > nowUs)
     return false;
   if (state === undefined) return node.accounting === undefined;
   return program.metrics === undefined || program.metrics.isSteady?.(state, nowUs) === true;
@@ -583,7 +590,7 @@ function measureWaits(
   for (const id of active) {
     const node = nodes[id]!;
     if (node.busyUntilUs >= minUs) waits.push(waitOf(node, "CPU", node.busyUntilUs - nowUs));
-    if ((node.usedDisk?.busyUntilUs ?? 0) >= minUs)
+    if (diskBusyUntilUs(node.usedDisk, nowUs) >= minUs)
       waits.push(waitOf(node, "disk", diskBacklogUs(node.disk, nowUs)));
   }
   waits.sort((a, b) => a.node - b.node);

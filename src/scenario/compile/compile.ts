@@ -21,7 +21,7 @@ import {
   type System,
 } from "../topology/systems.ts";
 import type { RegistryUser } from "../topology/discovery.ts";
-import { programs, serviceSupport } from "../programs.ts";
+import { programs, serviceSupport, storageSupport } from "../programs.ts";
 import { workloadOf } from "./workload.ts";
 
 /**
@@ -48,12 +48,11 @@ export function withPlan(
 function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFaults"> {
   const { document, untilUs } = scenario;
   const systems = systemsOf(document);
-  const { disk } = systems[0]!.settings;
   const checks = [...scenario.checks, ...checksReferencedBy(scenario.claims)];
   const spec = {
     nodes: [...replicaSpecs(systems, scenario), ...clientSpecs(systems, scenario)],
     network: networkOf(scenario),
-    disk: toDisk(disk),
+    disk: toDisk(systems[0]!, systems),
     invariants: checks.filter((check) => check.includes("/")),
     ...(checks.some(isEndpointCheck) && document.run.record !== "metrics" && { recordsSpans: true }),
     untilUs,
@@ -65,8 +64,16 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
   return document.run.scheduling === "manual" ? withManualScheduling(spec) : spec;
 }
 
-function toDisk({ fsyncLatency, flushInterval }: ClusterSettings["disk"]): ClusterSpec["disk"] {
-  return { fsyncLatency, ...(flushInterval === undefined ? {} : { flushIntervalUs: flushInterval }) };
+function toDisk({ settings }: System, systems: readonly System[]): DiskSpec {
+  const { valueSize } =
+    (settings.companionOf === undefined ? undefined : findSystem(systems, settings.companionOf)?.settings) ??
+    settings;
+  const { fsyncLatency, flushInterval } = settings.disk;
+  return {
+    fsyncLatency,
+    ...(flushInterval === undefined ? {} : { flushIntervalUs: flushInterval }),
+    ...storageSupport?.queueOf(settings, valueSize),
+  };
 }
 
 function replicaSpecs(systems: readonly System[], { document, replicaOptions }: Scenario): NodeSpec[] {
@@ -83,7 +90,7 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
       controller: firstIds.get(findSystem(systems, controllerOf(group!))!)!,
     }));
     const shared = {
-      ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
+      ...(group === undefined ? {} : { group, disk: toDisk(system, systems) }),
       ...discoveredBy(users.get(group)),
       ...(shardOf !== undefined && { shard: { of: shardOf, isInitial: isReserved !== true } }),
     };
@@ -267,9 +274,9 @@ function withManualScheduling({ nodes, disk, ...spec }: SpecWithoutFaults): Spec
   };
 }
 
-/** Returns whether a disk's fsync latency is always 0. */
-export function hasInstantFsync({ fsyncLatency }: DiskSpec): boolean {
-  return fsyncLatency.kind === "constant" && fsyncLatency.us === 0;
+/** Returns whether a disk's fsyncs never take time. */
+export function hasInstantFsync({ fsyncLatency, device }: DiskSpec): boolean {
+  return device === undefined && fsyncLatency.kind === "constant" && fsyncLatency.us === 0;
 }
 
 function withManualFsync(disk: DiskSpec): DiskSpec {

@@ -134,6 +134,8 @@ export const SERIES = {
   availability: define("Availability", "%", "clients", "Completed operations that succeeded."),
   utilization: define("Slots in use", "%", "replicas", "Concurrency in use.", "busy-slot-time"),
   "cpu-utilization": define("CPU", "%", "replicas", "Cores in use.", "busy-core-time"),
+  "disk-utilization": define("Disk", "%", "replicas", "Mean use of the disks' limits.", "disk-busy-time"),
+  "write-stall": define("Writes stalled", "%", "replicas", "Time in write stalls.", "write-stall-time"),
   "autoscaler-utilization": define(
     "Seen by the autoscaler",
     "%",

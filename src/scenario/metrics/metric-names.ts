@@ -1,5 +1,5 @@
 import type { ProgramMetric, TrackedGauge } from "../../runtime/index.ts";
-import { programs } from "../programs.ts";
+import { programs, storageSupport } from "../programs.ts";
 import { FRACTION_METRICS, KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./known-metrics.ts";
 import type { CallSide, GaugeRange, Scope, Unit } from "./metric.ts";
 
@@ -57,14 +57,15 @@ const byName = new Map<string, KnownMetric>(
 
 const declaredByPrograms = new WeakMap<object, ReadonlyMap<string, ProgramMetric>>();
 
-/** Returns the metrics that the loaded programs declare, by name. */
+/** Returns the metrics that the loaded programs and storage engines declare, by name. */
 export function programMetrics(): ReadonlyMap<string, ProgramMetric> {
   const declared =
     declaredByPrograms.get(programs) ??
     new Map(
-      Object.values(programs).flatMap(({ metrics = [] }) =>
-        metrics.map((metric) => [metric.name, metric] as const),
-      ),
+      [
+        ...Object.values(programs).flatMap(({ metrics = [] }) => metrics),
+        ...(storageSupport?.STORAGE_METRICS ?? []),
+      ].map((metric) => [metric.name, metric] as const),
     );
   declaredByPrograms.set(programs, declared);
   return declared;

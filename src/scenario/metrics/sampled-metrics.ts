@@ -108,6 +108,7 @@ function spanOf(view: RunView): MeasuredSpan {
     nodes: selected,
     durationUs: view.untilUs - view.fromUs,
     increase: (measure, nodes) => counterIncrease(view, measure, nodes && idsOf(nodes)),
+    atEnd: (measure) => counterIncrease({ ...view, fromUs: 0 }, measure),
     increaseInUse: (measure, nodes = selected) => increaseInUse(view, measure, nodes),
   };
 }
@@ -369,5 +370,6 @@ export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
 
 export function measureAt(node: Node, measure: string, timeUs: number): number {
   if (measure === "delayed" || measure === "offered") return node[measure];
+  if (node.device?.measures.includes(measure)) return node.device.measure(node, timeUs)[measure]!;
   return measureNode(node, timeUs)[Object.keys(node.program.metrics!.measures).indexOf(measure)]!;
 }

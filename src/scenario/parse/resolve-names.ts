@@ -87,7 +87,7 @@ export function resolveNames(
 }
 
 /** Kinds of trace annotation (notes) that every run can emit, regardless of its programs. */
-const CLUSTER_NOTES = ["fault", "fault-end", "status"];
+const CLUSTER_NOTES = ["fault", "fault-end", "status", "write-stall", "write-stall-end"];
 
 /** Returns the kinds of trace annotation (notes) and the node roles that the programs define. */
 function notesAndRolesOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles"> {

@@ -19,7 +19,7 @@ import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, workloads } from "../../work
 import { CONTROLLER_PROGRAM, RULE_PROGRAM, type ruleSchema } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { drift, faultSchemasFor, nemesisSchema } from "./fault-schema.ts";
-import { programs, serviceSupport } from "../programs.ts";
+import { programs, serviceSupport, storageSupport } from "../programs.ts";
 import { DEFAULT_PROGRAM, ROUTER_PROGRAM } from "../../services/index.ts";
 
 /** The maximum number of replicas, and of client nodes. Both together must fit the kernel's 16-bit node IDs. */
@@ -211,10 +211,19 @@ const commonCluster = {
         .describe(
           "Enables lazy fsync: fsyncs are acknowledged, but data reaches the disk only at this interval, one node after another. A crash loses unflushed writes. An fsync with its own latency setting, such as `voteSync`, is flushed immediately.",
         ),
+      iops: wholeNumber(1).optional().describe("Operations per second. Default: unlimited."),
+      bandwidth: bandwidth.optional().describe("Shared by reads and writes. Default: unlimited."),
+      readLatency: distribution
+        .optional()
+        .describe("Latency of a page read, in addition to its time in the queue."),
       size: bytes
         .optional()
-        .describe("Storage of each replica, for `prices.storageGBMonth`. The disk never fills up."),
+        .describe("Capacity of each disk, for `storage` and `prices.storageGBMonth`. Default: unlimited."),
     })
+    .refine(
+      ({ iops, bandwidth: limit }) => storageSupport !== undefined || (iops ?? limit) === undefined,
+      "the disk model is not loaded",
+    )
     .prefault({})
     .describe("Disk settings for the nodes."),
   valueSize: messageSize
@@ -260,6 +269,11 @@ function clusterForm([program, { options }]: [string, Registries["programs"][str
   return z.strictObject({
     program: z.literal(program),
     ...commonCluster,
+    storage: onceLoaded(storageSupport?.storageSchema)
+      .optional()
+      .describe(
+        "The [storage engine](storage.md) of a store. Default: records cost no I/O apart from the log.",
+      ),
     options: (options as z.ZodType<unknown, object>).prefault({}).describe("Program options."),
   });
 }

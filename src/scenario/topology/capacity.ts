@@ -143,16 +143,27 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
   };
 }
 
-/** Returns the limited resources of a system whose program has no `demand`. */
+/** Returns the limited resources of a system that its program's `demand` does not cover. */
 function unmodeledResources(system: System): Pick<ResourceEstimate, "resource" | "units" | "whyUnknown">[] {
   const { program, disk } = system.settings;
-  if (programs[program]!.demand !== undefined) return [];
+  const queue: ReturnType<typeof unmodeledResources> = [];
+  if (
+    (system.settings.storage ?? disk.iops ?? disk.bandwidth) !== undefined &&
+    system.program.disk !== undefined
+  )
+    queue.push({
+      resource: "disk queue",
+      units: 1,
+      whyUnknown: "its I/O depends on batching, caching and compaction; see the metric disk-utilization",
+    });
+  if (programs[program]!.demand !== undefined) return queue;
   const usesDisk = system.program.disk !== undefined && meanUs(disk.fsyncLatency) > 0;
-  return [...(cpuBoundsUs(system)[1] > 0 ? [CPU] : []), ...(usesDisk ? [DISK] : [])].map((resource) => ({
+  const own = [...(cpuBoundsUs(system)[1] > 0 ? [CPU] : []), ...(usesDisk ? [DISK] : [])].map((resource) => ({
     resource,
     units: 1,
     whyUnknown: `the program "${program}" has no model of the ${resource === CPU ? "events" : "fsyncs"} that a request causes`,
   }));
+  return [...own, ...queue];
 }
 
 /** Returns the highest rate of a load profile from `fromUs` until just before `untilUs`. */
@@ -465,6 +476,7 @@ class FlowModel {
       readinessProbe,
       livenessProbe,
       failures: system.settings.failures,
+      storage: system.settings.storage,
     });
     if (sparesOf(system).length > 0)
       this.#omitted.add(`the requests to the replicas of ${nameOf(system)} that start down`);

@@ -1,3 +1,4 @@
+import { storageSupport } from "../programs.ts";
 import { hasServices } from "../../runtime/index.ts";
 import { validateSettingNames } from "../claims/validate-claims.ts";
 import type { Figure } from "../figure/figure-schema.ts";
@@ -196,7 +197,14 @@ function checkOneSeries(text: string, nodes: Nodes): Omit<Diagnostic, "path"> | 
   const isSampled = hasServices(nodes.systems.map(({ program }) => ({ isReplica: true, program })));
   if (
     measure !== undefined &&
-    !(isSampled && systems.some(({ program }) => program.metrics?.measures[measure]))
+    !(
+      isSampled &&
+      systems.some(
+        (one) =>
+          one.program.metrics?.measures[measure] ??
+          storageSupport?.queueOf(one.settings, undefined).device?.measures.includes(measure),
+      )
+    )
   )
     return { problem: `${of === undefined ? "no system reports" : `"${of}" does not report`} \`${name}\`` };
   if (!isSampled && NEED_SAMPLES.includes(name))

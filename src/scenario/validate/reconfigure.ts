@@ -37,6 +37,7 @@ const SYSTEM_KEYS: ReadonlyMap<string, string> = new Map([
   ["nodeOptions", 'name the node in "reconfigure" instead'],
   ["initiallyDown", INITIAL_STATE],
   ["disk", 'use a "disk-slow", "disk-stall" or "disk-lose-writes" fault'],
+  ["storage", "a node keeps its storage engine; add a second system, and move the traffic with `routes`"],
   ["clocks", 'use a "clock-step" or "clock-drift" fault'],
   ["cpuPerEvent", 'use a "slow-node" fault'],
   ["failures", 'random failures are planned before the run; end them with "failures.until"'],

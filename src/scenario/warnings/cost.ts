@@ -54,7 +54,10 @@ function storageWarnings({ storageGBMonth }: Prices, { systems }: Topology): str
   const sized = systems.filter((system) => isMachine(system) && system.settings.disk.size !== undefined);
   const owners = sized.map((system) => ownerOf(system, systems));
   const unpriced = owners
-    .filter((owner) => priceOf(storageGBMonth, owner) === undefined)
+    .filter(
+      (owner, at) =>
+        priceOf(storageGBMonth, owner) === undefined && sized[at]!.settings.storage === undefined,
+    )
     .map((owner) =>
       noEffect([...pathOf(owner), "disk", "size"], "`prices.storageGBMonth` has no price for it"),
     );

@@ -56,7 +56,10 @@ export function store(
   };
   const handle = slabInsert(state.messages, message);
   state.enqueuedUsById.set(message.id, storedUs);
-  if (durable) ctx.disk.write(CELL_PREFIX + handle, { ...message });
+  if (durable) {
+    ctx.disk.write(CELL_PREFIX + handle, { ...message });
+    ctx.disk.put(published.key);
+  }
   startWaiting(state, handle, ctx);
   if (message.isDelayed) {
     state.delayed++;

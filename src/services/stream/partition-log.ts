@@ -51,7 +51,10 @@ export function addMessage(
   ctx: Context,
 ): void {
   pushTo(log.messages, message);
-  if (log.isOffline === undefined) ctx.disk.append(fileOf(partition), message);
+  if (log.isOffline === undefined) {
+    ctx.disk.append(fileOf(partition), message);
+    ctx.disk.put(message.key);
+  }
   if (retention !== undefined) applyRetention(log, partition, retention, ctx);
 }
 

@@ -18,6 +18,8 @@ export function formatTraceEvent(cluster: Names, trace: Trace, index: number, sh
       return `${node}: the ${tag} timer fires`;
     case EventKind.disk:
       return `${node}: the disk has synced`;
+    case EventKind.io:
+      return `${node}: disk I/O completes`;
     case EventKind.fault:
       return (trace.payload(index) as FaultPayload | undefined)?.text ?? "a fault";
     case EventKind.timeMarker:

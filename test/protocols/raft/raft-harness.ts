@@ -167,9 +167,13 @@ export class RaftHarness {
       confirmSettings: () => {},
       noteDiscard: () => {},
       record: () => {},
+      afterRead() {
+        return this;
+      },
       disk: {
         write: (cell, value) => void this.#writes.push(() => void (disk.cells[cell] = value)),
         append: (_file, value) => void this.#writes.push(() => pushTo(disk.files.log, value)),
+        put: () => {},
         compact: () => {},
         truncate: (_file, length) => void this.#writes.push(() => truncate(disk.files.log, length)),
         sync: (token) => {

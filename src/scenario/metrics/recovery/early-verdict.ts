@@ -144,6 +144,7 @@ function findTransientFaults({ spec, nodes }: Cluster): { fromUs: number; toUs: 
   const isPlain = (node: Node): boolean =>
     node.program.recovery?.queueModel !== undefined &&
     (node.spec.costUs ?? 0) === 0 &&
+    node.device === undefined &&
     isLightTailed((node.spec.disk ?? spec.disk).fsyncLatency) &&
     rampsOf(node).length === 0 &&
     (loadOf(node)?.fromUs ?? 0) < fromUs;

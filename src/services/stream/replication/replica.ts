@@ -102,6 +102,7 @@ export function appendRecords(
     replica.offsets.set(callKey(record), replica.records.length);
     pushTo(replica.records, record);
     ctx.disk.append(fileOf(replica.partition), record);
+    ctx.disk.put(record.key);
   }
   flush(state, replica, ctx);
 }

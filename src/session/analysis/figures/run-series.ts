@@ -166,6 +166,8 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   utilization: (source) => ratio(source.rate("busy-slot-time"), source.rate("available-slot-time"), 100),
   "cpu-utilization": (source) =>
     ratio(source.rate("busy-core-time"), source.rate("available-core-time"), 100),
+  "disk-utilization": (source) => source.percentOfTime("disk-busy-time"),
+  "write-stall": (source) => source.percentOfTime("write-stall-time"),
   "autoscaler-utilization"({ run: { info, data }, nodes }) {
     const controllers = new Set(nodes.map((node) => info.nodes[node]!.slot?.controller));
     return (_, toUs) =>
@@ -279,6 +281,11 @@ class Source {
       const growth = sum(measures.map((measure) => this.total(measure, toUs) - this.total(measure, fromUs)));
       return spanUs > 0 ? (growth * 1e6) / spanUs : undefined;
     };
+  }
+
+  /** Returns the percentage of time that a counter of microseconds covers, averaged over the nodes that have it. */
+  percentOfTime(measure: string): Reader {
+    return ratio(this.rate(measure), () => this.levels(measure, 0).length * 1e6, 100);
   }
 
   /** Combines the peaks of a gauge at each node, so that a burst between two samples is visible. */

@@ -265,5 +265,7 @@ function tagOf(columns: Columns, record: number): number {
  * timer name. Only message, timer and disconnect records do.
  */
 function hasTag(kind: number): boolean {
-  return kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.fault;
+  return (
+    kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.io && kind !== EventKind.fault
+  );
 }

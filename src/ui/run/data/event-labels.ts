@@ -11,6 +11,7 @@ export function formatEventLabel(info: RunInfo, { columns, faults }: RunData, ev
   if (kind === EventKind.deliver) return `${node} receives ${tag} from ${peer}`;
   if (kind === EventKind.timer) return `${node}: the ${tag} timer fires`;
   if (kind === EventKind.disk) return `${node}: the disk has synced`;
+  if (kind === EventKind.io) return `${node}: disk I/O completes`;
   if (kind === EventKind.disconnect) return formatDisconnect(node, peer, tag);
   if (isDrop(kind)) return `${tag} from ${peer} to ${node} is dropped: ${formatDropReason(kind)}`;
   return formatFaultLabel(faults.texts.get(event) ?? "a fault").replace(OPERATION, "manual operation: ");
@@ -27,7 +28,7 @@ export function eventKindLabel(kind: number, text = ""): string {
   if (kind === EventKind.start) return "start";
   if (kind === EventKind.deliver) return "message";
   if (kind === EventKind.timer) return "timer";
-  if (kind === EventKind.disk) return "disk";
+  if (kind === EventKind.disk || kind === EventKind.io) return "disk";
   if (kind === EventKind.disconnect) return "disconnect";
   if (isDrop(kind)) return "dropped";
   return OPERATION.test(text) ? "operation" : "fault";

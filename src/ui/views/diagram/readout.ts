@@ -67,6 +67,7 @@ function countsOf({ data, info, isHidden }: Scene, node: number, from: number, e
 function nameOf(kind: number, tag: string): string {
   if (kind === EventKind.timer) return "timers";
   if (kind === EventKind.disk) return "disk syncs";
+  if (kind === EventKind.io) return "disk I/O";
   if (kind === EventKind.disconnect) return "disconnects";
   return kind === EventKind.start ? "starts" : tag;
 }

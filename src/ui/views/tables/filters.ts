@@ -39,7 +39,11 @@ export function eventFilter(
   }));
   return (columns, record) => {
     const kind = columns.kind[record]!;
-    const hasTag = kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.fault;
+    const hasTag =
+      kind !== EventKind.start &&
+      kind !== EventKind.disk &&
+      kind !== EventKind.io &&
+      kind !== EventKind.fault;
     const text = texts.get(record);
     const tokens = text === undefined ? [] : tokensOf(`${text} ${formatFaultLabel(text)}`);
     return tables.every(

@@ -69,6 +69,13 @@ export function withoutLimits(cluster: Cluster, resources: readonly Resource[]):
   return { ...cluster.spec, nodes, faults };
 }
 
+const INSTANT_DISK = {
+  fsyncLatency: { kind: "constant", us: 0 },
+  iops: undefined,
+  bytesPerUs: undefined,
+  readLatency: undefined,
+} as const;
+
 /** Returns the run in which the CPU or the disk of some nodes takes no time, even during a fault. */
 export function withInstantDevice(
   cluster: Cluster,
@@ -86,7 +93,7 @@ export function withInstantDevice(
   const instant = (node: NodeSpec): NodeSpec =>
     kind === "cpu"
       ? { ...node, costUs: 0 }
-      : { ...node, disk: { ...(node.disk ?? spec.disk), fsyncLatency: { kind: "constant", us: 0 } } };
+      : { ...node, disk: { ...(node.disk ?? spec.disk), ...INSTANT_DISK } };
   return { ...spec, nodes: spec.nodes.map((node, id) => (ids.has(id) ? instant(node) : node)) };
 }
 
