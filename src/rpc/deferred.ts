@@ -16,7 +16,7 @@ export interface DeferredRequest extends Omit<Operation, "epoch"> {
  * tokens are dropped, because the caller does not wait for that call.
  */
 export function deferRequest(request: ClientRequest): DeferredRequest {
-  const { f, key, value, operationId, endpoint, compensates, batchSize, fence } = request;
+  const { f, key, value, operationId, endpoint, compensates, batchSize, fence, scans } = request;
   const context = contextOf({ request, arrivedUs: 0 }, false);
   return {
     f,
@@ -28,6 +28,7 @@ export function deferRequest(request: ClientRequest): DeferredRequest {
     compensates,
     batchSize,
     fence,
+    scans,
     context: context && { ...context, untilUs: Infinity, tokens: undefined },
   } satisfies Record<keyof DeferredRequest, unknown>;
 }

@@ -20,8 +20,19 @@ export function sendRequest(
   isRetransmission = false,
 ): void {
   const { session, id, context, tokens } = call;
-  const { f, key, value, operationId, endpoint, idempotencyKey, compensates, batchSize, fence, epoch } =
-    call.operation;
+  const {
+    f,
+    key,
+    value,
+    operationId,
+    endpoint,
+    idempotencyKey,
+    compensates,
+    batchSize,
+    fence,
+    epoch,
+    scans,
+  } = call.operation;
   // List the common fields in one literal. An object spread is slow and produces a different hidden class, which slows
   // down every request handler.
   const request: { -readonly [field in keyof ClientRequest]: ClientRequest[field] } = {
@@ -41,6 +52,7 @@ export function sendRequest(
   if (batchSize !== undefined) request.batchSize = batchSize;
   if (fence !== undefined) request.fence = fence;
   if (epoch !== undefined) request.epoch = epoch;
+  if (scans !== undefined) request.scans = scans;
   if (tokens !== undefined) {
     request.tokens = tokens;
     request.token = tokens[edge.options.to ?? ""] ?? null;

@@ -18,6 +18,7 @@ import {
   type Node,
   type NodeId,
   type Message,
+  type Scan,
 } from "../runtime/index.ts";
 import { createBTree } from "./btree.ts";
 import { THREADS, type Engine, type Job, type PageOrigin, type Pages } from "./engine.ts";
@@ -85,7 +86,13 @@ interface WaitingSync {
 }
 
 /** The payload of an `io` event that ends a read. The event of a background job has none, and `extra` is its thread. */
-type Continuation =
+interface PendingRead {
+  /** What a full scan has yet to add to the queue. */
+  readonly unreadBytes: number;
+  readonly action: Action;
+}
+
+type Action =
   | { readonly to: NodeId; readonly message: Message }
   | { readonly timer: string; readonly delayUs: number; readonly key: number };
 
@@ -117,10 +124,10 @@ export function createDevice(
     measures: Object.keys(measure(model, createState(model), 0, 0)),
     measure: (node, nowUs) => measure(model, stateOf(model, node), nowUs, node.disk.stalledUntilUs),
     put: (cluster, node, key) => on(cluster, node).put(key),
-    afterRead: (cluster, node, keys) => on(cluster, node).afterRead(keys),
+    afterRead: (cluster, node, keys, plan) => on(cluster, node).afterRead(keys, plan),
     sync: (cluster, node, token, latencyUs) => on(cluster, node).sync(token, latencyUs),
     onIo: (cluster, node, thread, payload) =>
-      on(cluster, node).onIo(thread, payload as Continuation | undefined),
+      on(cluster, node).onIo(thread, payload as PendingRead | undefined),
     onStall: (cluster, node, shiftUs) => on(cluster, node).onStall(shiftUs),
     onCrash: (cluster, node) => on(cluster, node).onCrash(),
     onRestart: (cluster, node) => on(cluster, node).onRestart(),
@@ -202,8 +209,10 @@ class DeviceAccess implements Pages {
   readonly #cluster: Cluster;
   readonly #node: Node;
   readonly #state: DeviceState;
-  /** The number of pages that the current operation has read. */
-  #misses = 0;
+  /** The pages that the current operation has to read. */
+  readonly #misses: number[] = [];
+  /** The pages that a scan has used. It needs each only once. */
+  #scanned: Set<number> | undefined;
 
   constructor(model: Model, cluster: Cluster, node: Node) {
     this.#model = model;
@@ -229,15 +238,27 @@ class DeviceAccess implements Pages {
     this.#drain();
   }
 
-  afterRead(keys: readonly string[]): AfterRead {
+  afterRead(keys: readonly string[], plan: Scan["plan"]): AfterRead {
     const [state, { storage }, { context }] = [this.#state, this.#model, this.#node];
     if (storage === undefined) return context;
-    for (const key of keys) storage.engine.read(state.engine, storage.space.positionOf(key), this);
+    const { engine, space, cachePages } = storage;
     state.counters["key-reads"] += keys.length;
-    state.counters["key-read-pages"] += this.#misses;
-    const doneUs = this.#finishReads();
-    if (doneUs <= this.#cluster.nowUs) return context;
-    const schedule = (continuation: Continuation): void => this.#schedule(doneUs, 0, continuation);
+    let [doneUs, unreadBytes] = [this.#cluster.nowUs, 0];
+    if (plan === "full-scan") {
+      // The pages bypass the cache, as in PostgreSQL.
+      const cachedPages = Math.min(cachePages, state.cache.pages.length + state.cache.unlisted);
+      unreadBytes = Math.max(0, engine.measure(state.engine).stored - cachedPages * engine.pageBytes);
+      state.counters["key-read-pages"] += Math.ceil(unreadBytes / engine.pageBytes);
+      if (unreadBytes === 0) return context;
+    } else {
+      if (plan !== undefined) this.#scanned = new Set();
+      const isScan = plan !== undefined && space.isOrdered;
+      for (const key of keys) engine.read(state.engine, space.positionOf(key), this, isScan);
+      state.counters["key-read-pages"] += this.#misses.length;
+      doneUs = this.#readMisses(isScan);
+      if (doneUs <= this.#cluster.nowUs) return context;
+    }
+    const schedule = (action: Action): void => this.#schedule(doneUs, 0, { unreadBytes, action });
     return {
       send: (to, message) => schedule({ to, message }),
       respond: (to, response) => schedule({ to, message: { kind: "Response", ...response } }),
@@ -245,13 +266,16 @@ class DeviceAccess implements Pages {
     };
   }
 
-  onIo(thread: number, continuation: Continuation | undefined): void {
-    const { context, program, state, id } = this.#node;
-    if (continuation === undefined) this.#continueJob(thread);
-    else if ("timer" in continuation)
-      context.setTimer(continuation.timer, continuation.delayUs, continuation.key);
-    else if (continuation.to === id) program.onMessage(state, id, continuation.message, context);
-    else context.send(continuation.to, continuation.message);
+  onIo(thread: number, read: PendingRead | undefined): void {
+    if (read === undefined) return this.#continueJob(thread);
+    const [{ context, program, state, id }, { unreadBytes, action }] = [this.#node, read];
+    if (unreadBytes > 0) {
+      const bytes = Math.min(unreadBytes, this.#partBytes(MAX_IO_BYTES));
+      this.#issue("read", bytes, MAX_IO_BYTES);
+      this.#schedule(this.#state.freeUs, 0, { unreadBytes: unreadBytes - bytes, action });
+    } else if ("timer" in action) context.setTimer(action.timer, action.delayUs, action.key);
+    else if (action.to === id) program.onMessage(state, id, action.message, context);
+    else context.send(action.to, action.message);
   }
 
   /** Moves all I/O by the amount by which a `disk-stall` fault has become longer or shorter. */
@@ -313,6 +337,8 @@ class DeviceAccess implements Pages {
   }
 
   access(id: number, origin: PageOrigin, isWrite = false): void {
+    if (this.#scanned?.has(id)) return;
+    this.#scanned?.add(id);
     const { cache, counters } = this.#state;
     const { pageBytes } = this.#model.storage!.engine;
     const cost = accessPage(cache, id, origin, isWrite, diskStreamOf(this.#cluster, this.#node));
@@ -322,9 +348,7 @@ class DeviceAccess implements Pages {
     }
     if (origin === "new" || origin === "held") return;
     counters[(cost & NEEDS_READ) === 0 ? "page-hits" : "page-misses"]++;
-    if ((cost & NEEDS_READ) === 0) return;
-    this.#issue("read", pageBytes, pageBytes);
-    this.#misses++;
+    if ((cost & NEEDS_READ) !== 0) this.#misses.push(id);
   }
 
   takeDirty(): number {
@@ -354,7 +378,7 @@ class DeviceAccess implements Pages {
       if (reason !== undefined) return this.#setStall(reason);
       state.counters["record-bytes"] += recordBytes;
       if (storage!.engine.write(state.engine, next.position, this)) this.#startJobs();
-      state.writesReadyUs = Math.max(state.writesReadyUs, this.#finishReads());
+      state.writesReadyUs = Math.max(state.writesReadyUs, this.#readMisses());
     }
     this.#setStall(undefined);
   }
@@ -409,12 +433,9 @@ class DeviceAccess implements Pages {
       this.#drain();
       return;
     }
-    const { iops, bytesPerUs } = diskOf(this.#cluster, this.#node);
     const ioBytes = job.isRandom ? engine.pageBytes : MAX_IO_BYTES;
-    const isUnlimited = (iops ?? bytesPerUs) === undefined;
-    const partBytes = isUnlimited ? Infinity : ioBytes * Math.max(1, Math.floor(MAX_IO_BYTES / ioBytes));
     const kind = job.readBytes > job.writeBytes ? "read" : "write";
-    const bytes = Math.min(partBytes, job[`${kind}Bytes`]);
+    const bytes = Math.min(this.#partBytes(ioBytes), job[`${kind}Bytes`]);
     job[`${kind}Bytes`] -= bytes;
     if (kind === "write") state.counters["engine-bytes"] += bytes;
     this.#issue(kind, bytes, ioBytes);
@@ -436,23 +457,41 @@ class DeviceAccess implements Pages {
     state.counters[kind === "read" ? "disk-bytes-read" : "disk-bytes-written"] += bytes;
   }
 
-  /** Returns when the page reads of the current operation end, in microseconds. Each waits for the one before it. */
-  #finishReads(): number {
-    const [cluster, node] = [this.#cluster, this.#node];
-    if (this.#misses === 0) return 0;
-    const { readLatency } = diskOf(cluster, node);
-    let doneUs = this.#state.freeUs;
-    for (; this.#misses > 0; this.#misses--) {
-      const latencyUs = readLatency === undefined ? 0 : sampleUs(readLatency, diskStreamOf(cluster, node));
-      doneUs += slowedUs(cluster, node, latencyUs, true);
-    }
-    return doneUs;
+  /** Returns how much I/O a long task adds to the queue at a time, in bytes. */
+  #partBytes(ioBytes: number): number {
+    const { iops, bytesPerUs } = diskOf(this.#cluster, this.#node);
+    return (iops ?? bytesPerUs) === undefined
+      ? Infinity
+      : ioBytes * Math.max(1, Math.floor(MAX_IO_BYTES / ioBytes));
   }
 
-  #schedule(timeUs: number, thread: number, continuation: Continuation | undefined): void {
+  /**
+   * Reads the pages that the current operation has missed, and returns when that ends, in microseconds. Each read waits
+   * for the one before it.
+   *
+   * @param readsAhead - Whether consecutive pages are read together.
+   */
+  #readMisses(readsAhead = false): number {
+    const [cluster, node] = [this.#cluster, this.#node];
+    const misses = this.#misses.splice(0);
+    if (misses.length === 0) return 0;
+    if (readsAhead) misses.sort((a, b) => a - b);
+    const { readLatency } = diskOf(cluster, node);
+    let [first, latencyUs] = [0, 0];
+    misses.forEach((id, at) => {
+      if (readsAhead && misses[at + 1] === id + 1) return;
+      this.#issue("read", (at + 1 - first) * this.#model.storage!.engine.pageBytes, MAX_IO_BYTES);
+      first = at + 1;
+      const sampledUs = readLatency === undefined ? 0 : sampleUs(readLatency, diskStreamOf(cluster, node));
+      latencyUs += slowedUs(cluster, node, sampledUs, true);
+    });
+    return this.#state.freeUs + latencyUs;
+  }
+
+  #schedule(timeUs: number, thread: number, read: PendingRead | undefined): void {
     const { queue, current } = this.#cluster.kernel;
     const { id } = this.#node;
-    queue.schedule(Math.ceil(timeUs), EventKind.io, id, id, 0, thread, current, continuation);
+    queue.schedule(Math.ceil(timeUs), EventKind.io, id, id, 0, thread, current, read);
   }
 
   #pendingSlots(): number[] {

@@ -9,8 +9,8 @@ export interface Engine<S = unknown, R = unknown> {
   readonly pageBytes: number;
   readonly preloadedPages: number;
   create(): S;
-  /** Looks up a key by its position in the `KeySpace`. */
-  read(state: S, position: number, pages: Pages): void;
+  /** Looks up a key by its position in the `KeySpace`. `isScan` is set if it is part of a range of adjacent keys. */
+  read(state: S, position: number, pages: Pages, isScan: boolean): void;
   /** Stores a record. Returns true if a background job may now be due. */
   write(state: S, position: number, pages: Pages): boolean;
   /** Returns the reason why the engine accepts no writes until a job ends, if any. */

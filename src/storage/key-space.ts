@@ -14,6 +14,8 @@ export interface KeySpace {
   readonly recordBytes: number;
   readonly preloaded: number;
   readonly span: number;
+  /** Whether keys with adjacent numbers are adjacent on disk. */
+  readonly isOrdered: boolean;
   positionOf(key: string): number;
   isPreloaded(position: number): boolean;
 }
@@ -34,6 +36,7 @@ export function createKeySpace(
       recordBytes,
       preloaded,
       span: preloaded,
+      isOrdered: true,
       positionOf(key) {
         const [prefix, index] = split(key);
         return index + hashToUnit(prefix);
@@ -44,6 +47,7 @@ export function createKeySpace(
     recordBytes,
     preloaded,
     span: HASHED_SPAN,
+    isOrdered: false,
     // The lowest bit records whether the key is preloaded.
     positionOf: (key) =>
       hashText(key) * 0x10_0000 +

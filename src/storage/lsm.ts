@@ -186,15 +186,17 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
     pageBytes,
     preloadedPages,
     create,
-    read(state, position, pages) {
-      if (state.memtable.has(position) || (state.immutable && has(state.immutable, position))) return;
+    // A scan merges all runs, and cannot use their Bloom filters.
+    read(state, position, pages, isScan) {
+      const { memtable, immutable } = state;
+      if (!isScan && (memtable.has(position) || (immutable && has(immutable, position)))) return;
       for (const runs of state.levels)
         for (const run of runs) {
           const [from, to] = overlapIn(run, position, position);
           if (from >= to) continue;
           const file = run[from]!;
           const isFound = has(file, position) || (file.isBase && space.isPreloaded(position));
-          if (!isFound) {
+          if (!isFound && !isScan) {
             state.absentProbes++;
             // A filter always gives the same answer for a key.
             if (hashPosition(position, file.id) >= passRate) continue;
@@ -203,7 +205,7 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
           const rank = countKeysUpTo(file.keys, position) + countPreloadedUpTo(file, position);
           const page = file.id + Math.floor(Math.max(0, rank - 1) / pageRecords);
           pages.access(page, page < preloadedPages ? "preloaded" : "written");
-          if (isFound) return;
+          if (isFound && !isScan) return;
         }
     },
     write(state, position) {

@@ -411,15 +411,20 @@ function isShared({ clients }: Pick<ClientFields, "clients">): boolean {
 /**
  * Returns a function that maps a random number in [0, 1) to a key. It does not store the names of counted keys. With
  * sequential keys, the clients of a group take turns, and each operation starts at the next key.
+ *
+ * @param span - The length of a range of keys. The function returns the key at `offset` in the range that starts at the
+ *   chosen key, or in the last range if that one would not fit.
  */
 export function createKeyPicker(
   options: KeyOptions,
-): (random: number, memory: ClientMemory, step?: number) => string {
+  span = 1,
+): (random: number, memory: ClientMemory, step?: number, offset?: number) => string {
   const { keys, keyDistribution: pattern } = options;
   const [count, clients] = [typeof keys === "number" ? keys : keys.length, clientCountOf(options)];
   const choose = pattern.kind === "sequential" ? undefined : createKeyChooser(count, pattern);
-  return (random, { index, drawn }, step = 0) => {
-    const at = choose?.(random) ?? ((index % clients) + clients * (drawn - 1) + step) % count;
+  return (random, { index, drawn }, step = 0, offset = 0) => {
+    const chosen = choose?.(random) ?? ((index % clients) + clients * (drawn - 1) + step) % count;
+    const at = Math.min(chosen, count - span) + offset;
     return typeof keys === "number" ? keyName(at, keys) : keys[at]!;
   };
 }

@@ -447,14 +447,14 @@ class Client {
   #begin(
     state: ClientState,
     user: number,
-    { f, key, value, endpoint }: Operation,
+    { f, key, value, endpoint, scans }: Operation,
     handle: typeof GENERATED | typeof SCRIPTED,
     nodeDraw: number,
     jitter: number,
     ctx: Context,
     step?: UpdateStep,
   ): void {
-    const operation = { f, key, value, operationId: ctx.nextOperationId(), endpoint };
+    const operation = { f, key, value, operationId: ctx.nextOperationId(), endpoint, scans };
     const isReadOnly = this.#workload.generator.isReadOnly(operation);
     const own = contextOf(state, user, ctx);
     const context = ctx.recordsSpans ? withRootSpan(own, operation, ctx) : own;

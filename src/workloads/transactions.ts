@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { keyedUnion, wholeNumber, type Operation } from "../runtime/index.ts";
+import { keyedUnion, wholeNumber, type Operation, type Scan } from "../runtime/index.ts";
 import { isReadOnlyTransaction, TRANSACTION, type MicroOperation } from "../history/index.ts";
 import {
   buildClients,
@@ -22,13 +22,45 @@ import {
 /** The write micro-operation of each style. */
 const WRITES = { "list-append": "append", "rw-register": "w" } as const;
 
+const MAX_SCAN_LENGTH = 10_000;
+
+const scanOptions = {
+  pageSize: wholeNumber(1)
+    .optional()
+    .describe("Rows per statement. Default: one statement returns all rows."),
+  pagination: z
+    .enum(["keyset", "offset"])
+    .optional()
+    .describe("Whether a page starts after the last key, or after a number of rows. Default: `keyset`."),
+  plan: z
+    .enum(["index", "full-scan"])
+    .optional()
+    .describe("Whether the storage engine looks up the range or reads all data. Default: `index`."),
+};
+
+function isPaged({ pageSize, pagination }: Partial<Scan> = {}): boolean {
+  return pagination === undefined || pageSize !== undefined;
+}
+const NEEDS_PAGE_SIZE = "`pagination` requires `pageSize`";
+
+const scanStep = z
+  .tuple([
+    z.literal("scan"),
+    name,
+    name,
+    z.strictObject(scanOptions).refine(isPaged, NEEDS_PAGE_SIZE).optional(),
+  ])
+  .refine(
+    ([, from, to]) => keysBetween(from, to).length > 0,
+    `a scan requires a first and a last key with the same prefix, such as k1 and k9, and at most ${MAX_SCAN_LENGTH} keys`,
+  );
 const readStep = z.tuple([z.literal("r"), name]);
 const writeStep = z.tuple([z.enum(["append", "w"]), name, z.union([z.string(), z.number()])]);
 const transaction = z
-  .array(z.union([readStep, writeStep]))
+  .array(z.union([readStep, writeStep, scanStep]))
   .min(1)
   .describe(
-    "Micro-operations, in order. `[r, x]` reads, `[append, x, 1]` appends to a list, and `[w, x, 1]` writes a register.",
+    "Micro-operations, in order. `[r, x]` reads, `[append, x, 1]` appends to a list, `[w, x, 1]` writes a register, and `[scan, k1, k9]` reads a [range](storage.md#range-scans).",
   );
 
 /** The schema of a transaction as written in a script or fault. */
@@ -58,8 +90,9 @@ const schema = z.strictObject({
     .strictObject({
       read: weight.default(0).describe("Relative weight of read micro-operations."),
       write: weight.default(0).describe("Relative weight of write micro-operations."),
+      scan: weight.default(0).describe("Relative weight of range scans."),
     })
-    .refine((mix) => mix.read + mix.write > 0, "at least one weight must be greater than 0")
+    .refine((mix) => mix.read + mix.write + mix.scan > 0, "at least one weight must be greater than 0")
     .prefault({ read: 50, write: 50 })
     .describe("Relative weights of the micro-operation types."),
   keys: z
@@ -69,8 +102,18 @@ const schema = z.strictObject({
   keyDistribution: keyDistributionSchema
     .prefault("uniform")
     .describe(
-      "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
+      "Distribution of key accesses: `uniform`, `sequential`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
     ),
+  scan: z
+    .strictObject({
+      length: wholeNumber(1, MAX_SCAN_LENGTH)
+        .prefault(10)
+        .describe("Number of keys in the range. At most `keys` are used."),
+      ...scanOptions,
+    })
+    .refine(isPaged, NEEDS_PAGE_SIZE)
+    .prefault({})
+    .describe("The scans that `mix.scan` generates."),
   ...behavior,
   script: z
     .array(
@@ -116,7 +159,7 @@ function styleProblems({ style, script }: Options): WorkloadProblem[] {
   const write = WRITES[style];
   return script.flatMap(({ txn }, entry) =>
     txn.flatMap(([f], step) =>
-      f === "r" || f === write
+      f === "r" || f === "scan" || f === write
         ? []
         : [
             {
@@ -131,23 +174,30 @@ function styleProblems({ style, script }: Options): WorkloadProblem[] {
 }
 
 function choicesOf(options: Options): OperationGenerator {
-  const { style, length, mix, script } = options;
+  const { style, length, mix, script, scan, keys } = options;
   const pickKey = createKeyPicker(options);
   const largestScripted = largestNumber(script);
-  const readFraction = mix.read / (mix.read + mix.write);
+  const total = mix.read + mix.write + mix.scan;
+  const span = Math.min(scan.length, typeof keys === "number" ? keys : keys.length);
+  const pickInRange = mix.scan > 0 ? createKeyPicker(options, span) : pickKey;
   const [minValue, maxValue] = length;
-  const drawStep = (random: () => number, memory: ClientMemory, step: number): MicroOperation => {
+  const drawStep = (random: () => number, memory: ClientMemory, step: number): Step => {
     const typeDraw = random();
-    const key = pickKey(random(), memory, step);
-    return typeDraw < readFraction
+    const keyDraw = random();
+    if (typeDraw >= (mix.read + mix.write) / total)
+      return {
+        ...scan,
+        keys: Array.from({ length: span }, (_, at) => pickInRange(keyDraw, memory, step, at)),
+      };
+    const key = pickKey(keyDraw, memory, step);
+    return typeDraw < mix.read / total
       ? ["r", key, null]
       : [WRITES[style], key, freshNumber(memory, largestScripted)];
   };
   return {
     draw(random, memory) {
       const count = minValue + Math.floor(random() * (maxValue - minValue + 1));
-      const value = Array.from({ length: count }, (_, step) => drawStep(random, memory, step));
-      return { f: TRANSACTION, key: "", value };
+      return transactionOf(Array.from({ length: count }, (_, step) => drawStep(random, memory, step)));
     },
     isReadOnly: ({ value }) => isReadOnlyTransaction(value),
   };
@@ -164,6 +214,38 @@ function largestNumber(script: Options["script"]): number {
 }
 
 function toOperation({ txn }: TransactionForm): Operation {
-  const value = txn.map((step): MicroOperation => [step[0], step[1], step[2] ?? null]);
-  return { f: TRANSACTION, key: "", value };
+  return transactionOf(
+    txn.map((step): Step =>
+      step[0] === "scan"
+        ? { ...step[3], keys: keysBetween(step[1], step[2]) }
+        : [step[0], step[1], step[2] ?? null],
+    ),
+  );
+}
+
+type Step = MicroOperation | (Partial<Scan> & { readonly keys: readonly string[] });
+
+/** Builds a transaction in which each scan has become a read of every key in its range. */
+function transactionOf(steps: readonly Step[]): Operation {
+  const value: MicroOperation[] = [];
+  const scans: Scan[] = [];
+  for (const step of steps) {
+    if (Array.isArray(step)) value.push(step as MicroOperation);
+    else {
+      const { keys, ...options } = step as Exclude<Step, MicroOperation>;
+      scans.push({ ...options, first: value.length, length: keys.length });
+      for (const key of keys) value.push(["r", key, null]);
+    }
+  }
+  return { f: TRANSACTION, key: "", value, ...(scans.length > 0 && { scans }) };
+}
+
+/** Returns the keys from `from` to `to`, such as k1 to k9, or none if they do not form such a range. */
+function keysBetween(from: string, to: string): string[] {
+  const [, prefix, first, last] = /^(.*?)(0|[1-9]\d*) \1(0|[1-9]\d*)$/.exec(`${from} ${to}`) ?? [];
+  const length = Number(last) - Number(first) + 1;
+  return Array.from(
+    { length: length <= MAX_SCAN_LENGTH ? length : 0 },
+    (_, at) => `${prefix}${Number(first) + at}`,
+  );
 }

@@ -1,6 +1,6 @@
 import { createContext, runInContext } from "node:vm";
 import { valuesOf } from "../../src/base/index.ts";
-import type { Cluster } from "../../src/runtime/index.ts";
+import { hasServices, type Cluster } from "../../src/runtime/index.ts";
 import {
   createRun,
   allMetrics,
@@ -105,9 +105,7 @@ function falseViolations(
   const replicas = cluster.nodes.filter(({ isReplica }) => isReplica);
   const keepsInvariants = (check: string): boolean =>
     !BREAKS_ASSUMPTIONS.test(text) ||
-    replicas.some(
-      ({ program }) => check.startsWith(`${program.name}/`) && program.metrics?.measures !== undefined,
-    );
+    replicas.some((node) => check.startsWith(`${node.program.name}/`) && hasServices([node]));
   const storing = replicas.filter(({ program }) => program.store?.contents !== undefined);
   const isDirect = replicas.every((node) => storing.includes(node) || !("Response" in node.program.messages));
   const isConsistent =

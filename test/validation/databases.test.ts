@@ -3,9 +3,11 @@ import { checkHistory } from "../../src/checkers/report/index.ts";
 import { findMariadb, findPostgresql, programs } from "../setup/programs.ts";
 import { needs, type SkipOptions } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
+import { commitsWriteSkew, countDuplicates, seesPhantom } from "../protocols/transactional/scan-schedules.ts";
 import { startMariadb } from "./databases/mariadb.ts";
 import { startPostgresql } from "./databases/postgresql.ts";
 import { interleave, load, Recording, setUp, type Kind } from "./databases/record.ts";
+import { observeScans } from "./databases/scans.ts";
 import type { Database, Isolation } from "./databases/server.ts";
 
 // Runs ten concurrent clients against real databases, and verifies that the checker finds exactly their known isolation
@@ -44,6 +46,27 @@ testDatabase(
   () => startMariadb(mariadb!, { snapshots: true }),
   usual,
 );
+
+describe("scans match PostgreSQL", needs(programs.postgresql, postgresql), () => {
+  let database: Database;
+  beforeAll(async () => {
+    database = await startPostgresql(postgresql!);
+  });
+  afterAll(() => database?.stop());
+
+  it.each<readonly [Isolation, string]>([
+    ["read committed", "read-committed"],
+    ["repeatable read", "snapshot-isolation"],
+    ["serializable", "serializable"],
+  ])("%s", async (isolation, level) => {
+    const options = `isolation: ${level}`;
+    expect({
+      seesPhantom: seesPhantom(options),
+      commitsWriteSkew: commitsWriteSkew(options),
+      duplicates: countDuplicates(options, "offset"),
+    }).toEqual(await observeScans(database, isolation));
+  });
+});
 
 function testDatabase(
   name: string,

@@ -42,7 +42,27 @@ function rocksDb(keyOrder: string, expected: number): Row {
   });
 }
 
+/**
+ * Reads `rows` records of a table of 10,000 pages without a cache. A random page takes 4 ms, and a sequential one 1 ms.
+ * The hash engine finds a record without reading index pages, which the formula does not count either.
+ */
+function query(rows: number, plan: string, figure: ExactFigure): Row {
+  return {
+    what: `${rows} rows of 10,000 pages, ${plan}`,
+    source: "Cardenas 1975",
+    services: `s: { program: transactional, nodes: 1, options: { isolation: read-committed, operationTime: 0 }, valueSize: 10B, disk: { iops: 250, bandwidth: 8MB/s }, storage: { engine: hash, pageSize: 8kB, dataSize: 80MB, cacheSize: 0B } }`,
+    clients: `people: { calls: s, kind: transactions, thinkTime: 0, maxOperations: 4, keys: 1000000, length: [1, 1], mix: { scan: 1 }, scan: { length: ${rows}, plan: ${plan} }, policy: {} }`,
+    checks: "",
+    runs: 10,
+    until: "60s",
+    figures: [figure],
+  };
+}
+
 const rows: readonly Row[] = [
+  query(1_000, "index", { metric: "read-amplification", expected: 951.7, within: "0.5%", scale: 1_000 }),
+  query(2_877, "index", { metric: "latency mean", expected: 10_000, within: "0.5%" }),
+  query(2_877, "full-scan", { metric: "latency mean", expected: 10_000, within: "0.5%" }),
   load(
     "B-tree leaves of 15 keys, random inserts",
     "Yao 1978",

@@ -94,7 +94,7 @@ const certification: Program<CertificationState, AnyMessage | Broadcast, Certifi
     needsMajority: () => true,
   },
   server: {
-    unsupportedOperations: ["cas"],
+    unsupportedOperations: ["cas", "scan"],
     workloads: () => ["key-value", "write-then-read", "transactions"],
   },
   safety: { invariants },

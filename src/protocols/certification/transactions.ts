@@ -32,7 +32,7 @@ export function onRequest(
   ctx: Context,
 ): void {
   const steps = stepsOf(request);
-  if (steps === undefined) {
+  if (steps === undefined || request.scans !== undefined) {
     ctx.respond(client, unsupported(request));
     return;
   }

@@ -24,7 +24,7 @@ import { abort, prepare, timeAt } from "./two-phase-commit.ts";
  */
 export function onRequest(state: SpannerState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const steps = stepsOf(request);
-  if (steps === undefined) {
+  if (steps === undefined || request.scans !== undefined) {
     ctx.respond(from, unsupported(request));
     return;
   }

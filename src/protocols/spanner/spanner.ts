@@ -169,7 +169,7 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   },
   replication: { roleOf: () => ({ role: "shard", term: 0 }), roles: ["shard"] },
   server: {
-    unsupportedOperations: ["cas"],
+    unsupportedOperations: ["cas", "scan"],
     workloads: () => ["key-value", "write-then-read", "transactions"],
   },
   safety: {

@@ -15,8 +15,9 @@ import {
   keysReadBy,
   type RequestOutcome,
 } from "../multi-version/requests.ts";
-import type { OutcomeRecord, Transaction, TransactionalState } from "./state.ts";
+import type { OutcomeRecord, Transaction, TransactionalOptions, TransactionalState } from "./state.ts";
 import { addVersion, committedValue, newestTimestamp } from "../multi-version/versions.ts";
+import { beginPage, currentScan, keysOfPage, scanRow } from "./scans.ts";
 import { triggersBug } from "../bug.ts";
 
 /** Schedules the next step after `operationTime`, or commits if no steps remain. */
@@ -26,44 +27,74 @@ export function scheduleStep(state: TransactionalState, transaction: Transaction
     resume(state, commit(state, transaction, ctx), ctx);
     return;
   }
-  ctx
-    .afterRead(keysReadBy(nextStep(transaction)))
-    .setTimer("step", ctx.sampleUs(state.options.operationTime), transaction.number);
+  const scan = currentScan(transaction);
+  const reader =
+    scan === undefined
+      ? ctx.afterRead(keysReadBy(nextStep(transaction)))
+      : ctx.afterRead(keysOfPage(transaction, scan, existsFor(state, transaction)), scan.plan ?? "index");
+  reader.setTimer("step", ctx.sampleUs(state.options.operationTime), transaction.number);
+}
+
+/** Executes the next statement: one step, or one page of a scan. */
+export function takeStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
+  const scan = currentScan(transaction);
+  if (scan !== undefined) {
+    if (scan.first === transaction.results.length) state.scanTotals.scans++;
+    beginPage(transaction, scan, existsFor(state, transaction));
+  }
+  if (scan !== undefined && transaction.scanned!.remaining === 0) scheduleStep(state, transaction, ctx);
+  else if (lockNextStep(state, transaction, ctx)) executeStep(state, transaction, ctx);
 }
 
 /**
- * Executes the next step, immediately or once its lock is granted. Younger lock holders that are still active are
- * aborted (wound-wait).
+ * Returns true if the next step can execute immediately. Otherwise, it executes once its lock is granted. Younger lock
+ * holders that are still active are aborted (wound-wait).
  */
-export function takeStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
-  const step = nextStep(transaction);
-  const mode = lockOf(state, step);
-  if (mode === undefined) {
-    executeStep(state, transaction, ctx);
-    return;
-  }
-  const { granted, wounded } = acquire(state.locks, toKeyString(step[1]), transaction.number, mode);
-  if (ctx.traced) annotateLock(state, toKeyString(step[1]), ctx);
-  if (granted) {
-    executeStep(state, transaction, ctx);
-    return;
-  }
+function lockNextStep(state: TransactionalState, transaction: Transaction, ctx: Context): boolean {
+  const key = toKeyString(nextStep(transaction)[1]);
+  const mode = lockOf(state, transaction);
+  if (mode === undefined) return true;
+  const { granted, wounded } = acquire(state.locks, key, transaction.number, mode);
+  if (ctx.traced) annotateLock(state, key, ctx);
+  if (granted) return true;
   transaction.status = "waiting";
   for (const number of wounded) {
     const holder = state.active.get(number);
     if (holder?.status === "running" || holder?.status === "waiting")
       resume(state, abort(state, holder, `T${transaction.number} is older`, ctx), ctx);
   }
+  return false;
 }
 
 /** Resumes the transactions that have been granted their locks. */
 export function resume(state: TransactionalState, grants: readonly Grant[], ctx: Context): void {
-  for (const { owner } of grants) executeStep(state, state.active.get(owner)!, ctx);
+  for (const { owner } of grants) {
+    // A scan that resumed earlier may have aborted this transaction.
+    const transaction = state.active.get(owner)!;
+    if (transaction.status !== "aborting") executeStep(state, transaction, ctx);
+  }
 }
 
+/** Executes the next step, whose lock is held, and the rest of its page if it belongs to a scan. */
 function executeStep(state: TransactionalState, transaction: Transaction, ctx: Context): void {
-  transaction.results.push(resultOf(state, transaction, nextStep(transaction)));
+  const scan = currentScan(transaction);
+  for (;;) {
+    const result = resultOf(state, transaction, nextStep(transaction));
+    transaction.results.push(result);
+    if (scan !== undefined) scanRow(transaction, toKeyString(result[1]), result[2], ctx);
+    if (scan === undefined || currentScan(transaction) !== scan || transaction.scanned!.remaining === 0)
+      break;
+    if (!lockNextStep(state, transaction, ctx)) return;
+  }
   scheduleStep(state, transaction, ctx);
+}
+
+function existsFor(state: TransactionalState, transaction: Transaction): (key: string) => boolean {
+  return (key) => valueSeen(state, transaction, key) !== null;
+}
+
+function isOptimistic({ isolation, concurrencyControl }: TransactionalOptions): boolean {
+  return isolation === "serializable" && concurrencyControl === "optimistic";
 }
 
 /** Executes one step and returns its result. An append reads the list and writes a longer one. */
@@ -73,6 +104,10 @@ function resultOf(
   [f, name, value]: MicroOperation,
 ): MicroOperation {
   const key = toKeyString(name);
+  if (f !== "w" && isOptimistic(state.options) && !transaction.writes.has(key)) {
+    const reads = (transaction.reads ??= new Map());
+    if (!reads.has(key)) reads.set(key, newestTimestamp(state.versions, key));
+  }
   if (f === "r") return ["r", name, valueSeen(state, transaction, key)];
   transaction.writes.set(key, f === "w" ? value : appendElement(valueSeen(state, transaction, key), value));
   return [f, name, value];
@@ -89,19 +124,27 @@ function nextStep({ steps, results }: Transaction): MicroOperation {
  * |---|---|---|---|
  * | `read-uncommitted` | newest value, committed or not | exclusive lock | no check |
  * | `read-committed` | newest committed version | exclusive lock | no check |
+ * | `repeatable-read` | newest version, under a shared lock unless a scan finds no row | exclusive lock | no check |
  * | `snapshot-isolation` | version at the transaction's start | no lock | first committer wins |
  * | `serializable` | newest version, under a shared lock | exclusive lock | no check |
+ * | `serializable`, optimistic | newest committed version | no lock | no key that was read has changed |
  *
  * Locks are held until the transaction ends, so `serializable` is strict two-phase locking. See Berenson et al., SIGMOD
  * 1995: Table 2 for the lock-based levels and §4.2 for snapshot isolation. As in most multiversion databases, read
- * committed reads versions instead of taking short locks.
+ * committed reads versions instead of taking short locks. The lock that a serializable scan takes on a missing row stands
+ * for a predicate lock. Optimistic concurrency control follows Kung and Robinson, TODS 1981.
  */
 
 /** Returns the lock that a step needs, or undefined if it needs none. The lock is held until the transaction ends. */
-function lockOf({ options }: TransactionalState, [f]: MicroOperation): LockMode | undefined {
+function lockOf({ options, versions }: TransactionalState, transaction: Transaction): LockMode | undefined {
+  const [f, key] = nextStep(transaction);
   const { isolation, bug } = options;
-  if (isolation === "snapshot-isolation") return undefined;
+  if (isolation === "snapshot-isolation" || isOptimistic(options)) return undefined;
   if (f !== "r") return "exclusive";
+  if (isolation === "repeatable-read")
+    return currentScan(transaction) && committedValue(versions, toKeyString(key)) === null
+      ? undefined
+      : "shared";
   return isolation === "serializable" && bug !== "no-read-locks" ? "shared" : undefined;
 }
 
@@ -121,8 +164,10 @@ function valueSeen(state: TransactionalState, transaction: Transaction, key: str
   return committedValue(state.versions, key, hasSnapshot ? transaction.snapshot : Infinity);
 }
 
-/** Returns the key of a write conflict that prevents a transaction from committing, or undefined if there is none. */
+/** Returns the key of a conflict that prevents a transaction from committing, or undefined if there is none. */
 function conflictOf(state: TransactionalState, transaction: Transaction): string | undefined {
+  for (const [key, timestamp] of transaction.reads ?? [])
+    if (newestTimestamp(state.versions, key) !== timestamp || isBeingCommitted(state, key)) return key;
   if (state.options.isolation !== "snapshot-isolation") return undefined;
   for (const key of transaction.writes.keys()) {
     if (newestTimestamp(state.versions, key) > transaction.snapshot || isBeingCommitted(state, key))
@@ -168,6 +213,8 @@ export const LOG_FILE = "transaction-log";
 function commit(state: TransactionalState, transaction: Transaction, ctx: Context): readonly Grant[] {
   const conflict = conflictOf(state, transaction);
   if (conflict !== undefined) return abort(state, transaction, `${conflict} was written concurrently`, ctx);
+  for (const total of ["phantoms", "duplicates"] as const)
+    state.scanTotals[total] += transaction.scanned?.[total] ?? 0;
   if (transaction.writes.size === 0) {
     respondToClient(state, transaction, ctx);
     return removeTransaction(state, transaction, ctx);

@@ -11,10 +11,17 @@ import {
 import type { LockTable } from "../lock-table.ts";
 import type { FinishedRequests, RequestOutcome } from "../multi-version/requests.ts";
 import type { Versions } from "../multi-version/versions.ts";
+import type { ScanState } from "./scans.ts";
 import type { BugEvidence } from "../bug.ts";
 
 /** Isolation levels, weakest first. */
-const ISOLATION = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"] as const;
+const ISOLATION = [
+  "read-uncommitted",
+  "read-committed",
+  "repeatable-read",
+  "snapshot-isolation",
+  "serializable",
+] as const;
 
 /** Injectable bugs. Each is implemented as a short check next to the rule that it breaks. */
 const BUGS = [
@@ -28,6 +35,7 @@ const BUGS = [
 
 export interface TransactionalOptions {
   readonly isolation: (typeof ISOLATION)[number];
+  readonly concurrencyControl: "pessimistic" | "optimistic";
   /** The time that each micro-operation takes. */
   readonly operationTime: Distribution;
   readonly bug: (typeof BUGS)[number];
@@ -38,10 +46,18 @@ export const transactionalOptions = z
     isolation: z
       .enum(ISOLATION)
       .default("serializable")
-      .describe("Isolation level, which determines how concurrent transactions can affect each other."),
+      .describe(
+        "Isolation level, which determines how concurrent transactions can affect each other. `repeatable-read` is the locking level of the SQL standard; PostgreSQL's level of that name is `snapshot-isolation`.",
+      ),
+    concurrencyControl: z
+      .enum(["pessimistic", "optimistic"])
+      .default("pessimistic")
+      .describe(
+        "How `serializable` is enforced: with two-phase locking, or by validating a transaction's reads when it commits.",
+      ),
     operationTime: distribution
       .prefault("exponential(2ms)")
-      .describe("Duration of each micro-operation in a transaction."),
+      .describe("Duration of each micro-operation in a transaction, and of each page of a scan."),
     bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
   })
   .transform((options): TransactionalOptions => options);
@@ -68,6 +84,8 @@ export interface TransactionalState extends SyncedSteps<number> {
   readonly ended: FinishedRequests;
   readonly locks: LockTable;
   aborts: number;
+  /** The totals of the scans of committed transactions. `scans` also includes the others. */
+  readonly scanTotals: Record<"scans" | "phantoms" | "duplicates", number>;
   /** Whether a transaction has begun while another was active. */
   hasOverlap: boolean;
   /** The latest commit. Used by the invariants. */
@@ -85,6 +103,9 @@ export interface Transaction {
   readonly writes: Map<string, Value>;
   /** The timestamp that the transaction reads at under snapshot isolation. */
   readonly snapshot: number;
+  /** With optimistic concurrency control, the timestamp of the version of each key that the transaction has read. */
+  reads?: Map<string, number>;
+  scanned?: ScanState;
   status: "running" | "waiting" | "committing" | "aborting";
 }
 

@@ -38,6 +38,14 @@ type Row = readonly [label: string, value: string];
 
 const MAX_ROWS = 12;
 
+/** The counters that are also metrics. */
+const COUNTED = {
+  "phantom-rows":
+    "Rows that a scan found although an earlier scan of the same committed transaction did not.",
+  "duplicate-rows": "Rows that a committed scan with `pagination: offset` returned more than once.",
+  "transaction-aborts": "Transactions that the program `transactional` aborted because of a conflict.",
+};
+
 /** Describes a node for the inspector: its committed versions, active transactions and locks. */
 function describe(state: TransactionalState): NodeDescription {
   if (!state.isPrimary)
@@ -102,10 +110,11 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
       const noOverlap = !hasOverlap && "no two transactions overlapped";
       return {
         isolation: noOverlap,
+        concurrencyControl: noOverlap,
         bug: options.bug === "no-read-locks" ? noOverlap : untriggeredBug(observed),
       };
     },
-    ineffectiveOptions: ({ isolation, bug }, { hasReads, hasWrites }) => {
+    ineffectiveOptions: ({ isolation, concurrencyControl, bug }, { hasReads, hasWrites }) => {
       const noWrites = !hasWrites && "no client writes";
       const noReads = !hasReads && "no client reads";
       const level = {
@@ -116,10 +125,16 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
       return {
         isolation:
           noWrites ||
-          (isolation.startsWith("read-") &&
+          (isolation.includes("read") &&
+            concurrencyControl === "pessimistic" &&
             noReads &&
             "no client reads, and writes are locked as with `serializable`"),
+        concurrencyControl:
+          noWrites || (isolation !== "serializable" && "it applies only to `isolation: serializable`"),
         bug:
+          (bug === "no-read-locks" &&
+            concurrencyControl === "optimistic" &&
+            "optimistic transactions take no locks") ||
           (level !== undefined && level !== isolation && `it applies only to \`isolation: ${level}\``) ||
           (bug !== "ack-before-sync" && noWrites) ||
           (bug === "no-read-locks" && noReads),
@@ -138,23 +153,47 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     unsupportedOperations: ["cas"],
     workloads: () => ["key-value", "write-then-read", "transactions"],
   },
+  metrics: {
+    measures: Object.fromEntries(
+      Object.entries({ scans: "scans", ...COUNTED }).map(([name, description]) => [
+        name,
+        { kind: "counter", description, canChange: () => true },
+      ]),
+    ),
+    measure: ({ scanTotals: { scans, phantoms, duplicates }, aborts }) => [
+      scans,
+      phantoms,
+      duplicates,
+      aborts,
+    ],
+    isSteady: () => true,
+  },
   safety: { invariants: [firstCommitterWins, commitDurability] as readonly Invariant[] },
   display: {
     describe,
     describeMessage: (message) =>
       describeClientMessage(message.kind === "Forward" ? message.request : message),
-    notes: ["role", "commit", "abort", "lock"],
-    keyEvents: ["abort"],
+    notes: ["role", "commit", "abort", "lock", "phantom"],
+    keyEvents: ["abort", "phantom"],
     assumptions: [
       "The first replica holds all data; nothing is replicated, and the others only forward requests to it.",
       "A client sends its whole transaction in one request; the node executes its steps sequentially.",
-      "Keys are locked individually: there are no predicate reads, so there are no phantoms.",
+      "The only predicate reads are scans of a range of keys. A serializable scan locks every key in its range.",
       "The log of transaction outcomes is never compacted, and client sessions never expire.",
     ],
   },
 };
 
-export const entry = createProgramEntry({ program: transactional, options: transactionalOptions });
+export const entry = createProgramEntry({
+  program: transactional,
+  options: transactionalOptions,
+  metrics: Object.entries(COUNTED).map(([name, description]) => ({
+    name,
+    kind: "counter",
+    measure: name,
+    description,
+  })),
+});
 
 function restart(durable: Durable, ctx: Context, options: TransactionalOptions): TransactionalState {
   const log = durable.files[LOG_FILE];
@@ -182,6 +221,7 @@ function start(
     unsynced: [],
     syncing: [],
     aborts: 0,
+    scanTotals: { scans: 0, phantoms: 0, duplicates: 0 },
     hasOverlap: false,
     newest: undefined,
   };

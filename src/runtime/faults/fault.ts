@@ -148,6 +148,20 @@ export interface Operation {
    * The fencing token of a lease that the caller holds. A store rejects the operation if it has seen a higher token.
    */
   readonly fence?: Fence | undefined;
+  /** For a transaction, the runs of its reads that are range scans. */
+  readonly scans?: readonly Scan[] | undefined;
+}
+
+/** The `length` reads of a transaction from step `first` on, as one range scan. The history has only the reads. */
+export interface Scan {
+  readonly first: number;
+  readonly length: number;
+  /** The number of rows that one statement returns. Default: all. */
+  readonly pageSize?: number | undefined;
+  /** Default: `keyset`. */
+  readonly pagination?: "keyset" | "offset" | undefined;
+  /** Default: `index`. */
+  readonly plan?: "index" | "full-scan" | undefined;
 }
 
 /** Returns whether an operation has no side effects: a read, or a transaction that only reads. */

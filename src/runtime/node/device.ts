@@ -1,5 +1,6 @@
 /** The interface through which the runtime uses the model of disk queues and storage engines, which loads on demand. */
 import type { Cluster } from "../cluster.ts";
+import type { Scan } from "../faults/fault.ts";
 import type { AfterRead } from "../program/program.ts";
 import type { Node } from "./node.ts";
 
@@ -12,7 +13,7 @@ export interface Device {
   /** See `Disk.put`. */
   put(cluster: Cluster, node: Node, key: string): void;
   /** See `Context.afterRead`. */
-  afterRead(cluster: Cluster, node: Node, keys: readonly string[]): AfterRead;
+  afterRead(cluster: Cluster, node: Node, keys: readonly string[], plan: Scan["plan"]): AfterRead;
   /** Writes the log, and calls `scheduleSyncAfter` with the time at which that ends. Syncs stay in order. */
   sync(cluster: Cluster, node: Node, token: number, latencyUs: number): void;
   /** Handles an `io` event that the device has scheduled. */

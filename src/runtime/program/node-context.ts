@@ -26,7 +26,7 @@ import type {
   Mechanism,
 } from "./program.ts";
 import { cancelTimer, setTimer } from "../node/timers.ts";
-import type { WrittenValue } from "../faults/fault.ts";
+import type { Scan, WrittenValue } from "../faults/fault.ts";
 import type { ClientEntry } from "../recording/recorder.ts";
 
 const OUTCOMES: readonly ClientResponse["outcome"][] = ["ok", "fail", "info", "redirect"];
@@ -79,9 +79,11 @@ export class NodeContext implements Context {
     return (this.#disk ??= new NodeDisk(this.#cluster, this.#node));
   }
 
-  afterRead(keys: string | readonly string[]): AfterRead {
+  afterRead(keys: string | readonly string[], plan?: Scan["plan"]): AfterRead {
     const node = this.#node;
-    return node.device?.afterRead(this.#cluster, node, typeof keys === "string" ? [keys] : keys) ?? this;
+    return (
+      node.device?.afterRead(this.#cluster, node, typeof keys === "string" ? [keys] : keys, plan) ?? this
+    );
   }
 
   /** Computed lazily, because the lists of all nodes together are quadratic in the cluster size. */

@@ -5,7 +5,7 @@ import type { ErrorCode } from "./errors.ts";
 import type { AppendList } from "../../base/index.ts";
 import type { Value } from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
-import type { Operation, WrittenValue } from "../faults/fault.ts";
+import type { Operation, Scan, WrittenValue } from "../faults/fault.ts";
 import type {
   AdminCapability,
   ClientCapability,
@@ -292,8 +292,10 @@ export interface Context {
   /**
    * Reads keys through the node's storage engine, and returns an object whose methods take effect once that is done. A
    * crash discards the call. Without an engine, or if all pages are cached, the result is this context.
+   *
+   * @param plan - Set if the keys are a range that is scanned. Default: each key is looked up.
    */
-  afterRead(keys: string | readonly string[]): AfterRead;
+  afterRead(keys: string | readonly string[], plan?: Scan["plan"]): AfterRead;
   /** Annotates the current event for display, metrics and key events. Examples of `kind` are `role` and `commit`. */
   annotate(kind: string, text: string, value?: number): void;
   /**

@@ -38,6 +38,7 @@ import {
   type System,
 } from "../topology/systems.ts";
 import type { EdgeOptions } from "../../rpc/index.ts";
+import { measureAt } from "../metrics/sampled-metrics.ts";
 import type { RunView } from "../metrics/metric.ts";
 
 /** The input to the checks. */
@@ -99,8 +100,20 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
       const one = levels[index]![name];
       return one === undefined ? [] : [[store, one]];
     });
-    return { name, ...worstOf(found, name, run) };
+    const outcome = worstOf(found, name, run);
+    return name === "repeatable-read" && outcome.verdict === "invalid" && hasScans(run)
+      ? { name, verdict: "unknown", why: SCANS_AS_READS }
+      : { name, ...outcome };
   });
+}
+
+const SCANS_AS_READS =
+  "the history has each scan as reads of its keys, so a phantom, which this level allows, looks like a violation";
+
+function hasScans({ cluster, untilUs }: CheckedRun): boolean {
+  return cluster.nodes.some(
+    (node) => node.program.metrics?.measures["scans"] && measureAt(node, "scans", untilUs) > 0,
+  );
 }
 
 /**

@@ -307,8 +307,8 @@ export class Topology {
     const isMixed =
       settingsOf(group).mix === undefined || operations.some((f) => f === "update" || f === "txn");
     return [
-      ...(isMixed || operations.includes("read") ? (["reads"] as const) : []),
-      ...(isMixed || operations.some((f) => f !== "read") ? (["writes"] as const) : []),
+      ...(isMixed || operations.includes("read") || operations.includes("scan") ? (["reads"] as const) : []),
+      ...(isMixed || operations.some((f) => f !== "read" && f !== "scan") ? (["writes"] as const) : []),
     ];
   }
 }
@@ -332,7 +332,8 @@ function clientEdges(from: ClientGroup, to: System): Edge[] {
  */
 function operationsIn(step: object): string[] {
   const isDeletion = "write" in step && Array.isArray(step.write) && step.write[1] === null;
-  return [...Object.keys(step), ...(isDeletion ? ["delete"] : [])];
+  const hasScan = "txn" in step && (step.txn as string[][]).some(([f]) => f === "scan");
+  return [...Object.keys(step), ...(isDeletion ? ["delete"] : []), ...(hasScan ? ["scan"] : [])];
 }
 
 /**

@@ -4,13 +4,21 @@ import type { Run } from "../../../src/scenario/index.ts";
 import { runOf } from "./transactional-run.ts";
 import { scaledRuns } from "../../thorough.ts";
 
-const levels = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"];
+const levels = [
+  ...["read-uncommitted", "read-committed", "repeatable-read", "snapshot-isolation", "serializable"].map(
+    (isolation) => [isolation, "pessimistic"],
+  ),
+  ["serializable", "optimistic"],
+] as [string, string][];
 
 /**
  * The consistency model that an isolation level must satisfy, if the names differ. Two-phase locking also respects
- * real-time order.
+ * real-time order. With scans, the checker cannot decide repeatable read.
  */
-const promised: Readonly<Record<string, string>> = { serializable: "strict-serializable" };
+const promised: Readonly<Record<string, string>> = {
+  serializable: "strict-serializable",
+  "repeatable-read": "read-committed",
+};
 
 /**
  * Registers do not reveal the order of writes, and searching for an order that satisfies snapshot isolation is too
@@ -24,6 +32,8 @@ const workload = {
   thinkTime: fc.constant("exponential(3ms)"),
   keys: fc.constantFrom(2, 4),
   length: fc.constantFrom([1, 3], [2, 5]),
+  mix: fc.constantFrom({ read: 1, write: 1 }, { read: 1, write: 2, scan: 1 }),
+  scan: fc.constantFrom({ length: 3 }, { pageSize: 1 }, { pageSize: 2, pagination: "offset" }),
   target: fc.constantFrom("leader-hint", "random"),
   policy: fc.record({
     preset: fc.constant("failover"),
@@ -55,7 +65,7 @@ function verdictOf(run: Run, level: string): string {
   return run.result().checks.find(({ name }) => name === level)!.verdict;
 }
 
-describe.each(levels)("%s", (isolation) => {
+describe.each(levels)("%s, %s", (isolation, concurrencyControl) => {
   const level = promised[isolation] ?? isolation;
 
   it("holds despite crashes and lost or duplicated messages", async () => {
@@ -63,7 +73,7 @@ describe.each(levels)("%s", (isolation) => {
     await fc.assert(
       fc.property(fc.record({ ...workload, style }), more, fc.nat(1000), (clients, trouble, seed) => {
         const checks = [level, "transactional/*"];
-        const options = { isolation, operationTime: "exponential(2ms)" };
+        const options = { isolation, concurrencyControl, operationTime: "exponential(2ms)" };
         const run = runOf({ options, workload: clients, more: { ...trouble, checks } }, String(seed));
         expect(verdictOf(run, level)).toBe(unbroken(run));
         expect(run.cluster.violations).toEqual([]);

@@ -111,6 +111,7 @@ function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
     compensates: undoes && scopedKey(stepKey(job, task, undoes.callSalt), undoes.endpointSalt),
     batchSize: task.batchSize,
     fence: task.fence,
+    scans: f === request.f ? request.scans : undefined,
   };
 }
 

@@ -213,7 +213,7 @@ const RELAXATIONS: Readonly<Record<string, string>> = {
   "transactions.serializable>transactions.snapshot-isolation":
     "Snapshot isolation is weaker: two transactions that each read what the other writes may both commit.",
   "transactions.serializable>transactions.repeatable-read":
-    "Repeatable read is weaker: a repeated predicate read may return new rows (a phantom). There are no predicate reads here, so the two are equivalent.",
+    "Repeatable read is weaker: a repeated predicate read may return new rows (a phantom). A history has each scan as reads of its keys, so the two are equivalent here.",
   "transactions.snapshot-isolation>transactions.read-atomic":
     "Read atomic is weaker: a transaction may observe transactions from different times, as long as it sees all of the writes of each.",
   "transactions.repeatable-read>transactions.read-atomic":
