@@ -39,5 +39,5 @@ claims:
   - { description: "Ben's transaction is now the older one, so Ann's is aborted.", with: { startTime: 490ms }, expect: "outcome(ann, 1) == fail and outcome(ben, 1) == ok" }
   - { description: "Neither is aborted. Ben reads that Ann is out, but this fixed script still writes.", with: { startTime: 580ms }, expect: "count(abort) == 0 and result(ben, 1) == '[[\"r\",\"ann\",\"out\"],[\"w\",\"ben\",\"out\"]]'" }
 lesson: ./write-skew-serializable.md
-next: transactions/without-commit-wait
+next: transactions/phantom-read
 view: { selected: n1, figure: { kind: history, lanes: [ann, ben], annotations: [lock], from: 480ms, to: 650ms } }

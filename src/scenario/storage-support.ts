@@ -5,7 +5,7 @@ import type { Diagnostic } from "./parse/diagnostic.ts";
 import { optionProblem } from "./parse/node-options.ts";
 import type { ClusterSettings, System } from "./topology/systems.ts";
 
-export { STORAGE_METRICS, storageSchema } from "../storage/index.ts";
+export { findStorageProblems, STORAGE_METRICS, storageSchema } from "../storage/index.ts";
 
 /** Returns the part of a system's disk specification that describes its queue and storage engine, if it has either. */
 export function queueOf(

@@ -173,8 +173,8 @@ export function createBTree(options: BTreeOptions, space: KeySpace): Engine<BTre
     finish(state, result) {
       state.isCheckpointDue = result === "wait";
     },
-    measure: ({ pageCount, inserts, trees }) => ({
-      stored: pageCount * pageBytes,
+    storedBytes: ({ pageCount }) => pageCount * pageBytes,
+    measure: ({ inserts, trees }) => ({
       live: (preloaded + inserts) * recordBytes,
       leafCapacity: trees[0]!.leaves * shapes[0]!.leafCapacity * recordBytes,
     }),

@@ -192,11 +192,11 @@ function measure(
     ...counters,
     "engine-bytes": counters["engine-bytes"] + (own.logged ?? 0),
     "write-stall-time": state.stalledUs + nowUs - stalledSinceUs,
-    "stored-bytes": own.stored,
+    "stored-bytes": storage.engine.storedBytes(state.engine),
     "live-bytes": own.live,
     "unwritten-bytes": (own.unflushed ?? 0) + state.cache.dirtyCount * storage.engine.pageBytes,
     compactions: own.compactions ?? 0,
-    "level0-files": own.level0Files ?? 0,
+    "compaction-debt": own.debt ?? 0,
     "absent-probes": own.absentProbes ?? 0,
     "false-positives": own.falsePositives ?? 0,
     "leaf-capacity": own.leafCapacity ?? 0,
@@ -247,7 +247,7 @@ class DeviceAccess implements Pages {
     if (plan === "full-scan") {
       // The pages bypass the cache, as in PostgreSQL.
       const cachedPages = Math.min(cachePages, state.cache.pages.length + state.cache.unlisted);
-      unreadBytes = Math.max(0, engine.measure(state.engine).stored - cachedPages * engine.pageBytes);
+      unreadBytes = Math.max(0, engine.storedBytes(state.engine) - cachedPages * engine.pageBytes);
       state.counters["key-read-pages"] += Math.ceil(unreadBytes / engine.pageBytes);
       if (unreadBytes === 0) return context;
     } else {
@@ -404,7 +404,7 @@ class DeviceAccess implements Pages {
     if (diskBytes === Infinity) return true;
     const used = jobs.reduce(
       (total, job) => total + (job?.spaceBytes ?? 0),
-      storage!.engine.measure(engine).stored,
+      storage!.engine.storedBytes(engine),
     );
     return used + bytes <= diskBytes;
   }

@@ -20,6 +20,8 @@ export interface Engine<S = unknown, R = unknown> {
   finish(state: S, result: R): void;
   /** Returns the size of the log that a restart has to replay, in bytes. */
   logBytes?(state: S): number;
+  /** Returns the disk space that the engine uses, in bytes. */
+  storedBytes(state: S): number;
   /** Returns the engine's counters and gauges. */
   measure(state: S): EngineMeasures;
 }
@@ -58,14 +60,14 @@ export type PageOrigin = "new" | "held" | "hot" | "preloaded" | "written";
 
 /** Sizes are in bytes. A measure that an engine omits is 0. */
 export interface EngineMeasures {
-  readonly stored: number;
   readonly live: number;
   /** Bytes that the engine has written as part of the log. */
   readonly logged?: number;
   /** Bytes in memtables. */
   readonly unflushed?: number;
   readonly compactions?: number;
-  readonly level0Files?: number;
+  /** Bytes by which the levels are larger than they are while compaction keeps up. */
+  readonly debt?: number;
   /** Bloom filter probes for keys that are not in the file, and those of them that passed. */
   readonly absentProbes?: number;
   readonly falsePositives?: number;

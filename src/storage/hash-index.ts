@@ -79,8 +79,8 @@ export function createHashIndex(options: HashOptions, space: KeySpace): Engine<H
       state.stored -= freed;
       state.compactions++;
     },
-    measure: ({ stored, live, writes, compactions }) => ({
-      stored: stored * recordBytes,
+    storedBytes: ({ stored }) => stored * recordBytes,
+    measure: ({ live, writes, compactions }) => ({
       live: live * recordBytes,
       logged: writes * recordBytes,
       compactions,

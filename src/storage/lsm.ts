@@ -242,12 +242,14 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
       rotate(state);
     },
     logBytes: unflushedBytes,
+    storedBytes: (state) => state.stored * recordBytes + unflushedBytes(state),
     measure: (state) => ({
-      stored: state.stored * recordBytes + unflushedBytes(state),
       live: (space.preloaded + state.inserted.size) * recordBytes,
       unflushed: unflushedBytes(state),
       compactions: state.compactions,
-      level0Files: state.levels[0]!.length,
+      debt:
+        recordBytes *
+        sum(state.levels.map((runs, level) => Math.max(0, sum(runs.map(sizeOf)) - 2 * capacities[level]!))),
       absentProbes: state.absentProbes,
       falsePositives: state.falsePositives,
     }),

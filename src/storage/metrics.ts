@@ -1,10 +1,8 @@
-import { formatNumber } from "../base/index.ts";
 import type { MeasuredSpan, ProgramMetric } from "../runtime/index.ts";
+import { formatMegabytes, MAX_DEFERRED } from "./findings.ts";
 
 const NO_QUEUE = "none of these nodes has `storage`, `disk.iops` or `disk.bandwidth`";
 const NO_ENGINE = "none of these nodes has `storage`";
-/** Write amplification gets a caveat if the data in memory is more than this fraction of the data on disk. */
-const MAX_UNWRITTEN = 0.1;
 
 type Total = (span: MeasuredSpan, measure: string) => number | null;
 
@@ -73,8 +71,8 @@ export const STORAGE_METRICS: readonly ProgramMetric[] = [
     whyUnknown: (span) => whyUnwritten(span) ?? writeAmplification.whyUnknown(span),
     note(span) {
       const bytes = span.atEnd("unwritten-bytes")!;
-      return bytes > MAX_UNWRITTEN * span.increase("engine-bytes")!
-        ? `does not include ${formatNumber(bytes)} bytes that were still in memory`
+      return bytes > MAX_DEFERRED * span.increase("engine-bytes")!
+        ? `does not include ${formatMegabytes(bytes)} that were still in memory`
         : "";
     },
   },

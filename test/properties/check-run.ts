@@ -159,7 +159,7 @@ export const OUTCOMES = [
 ];
 
 /** The gauges that no program declares. */
-const SIMULATOR_GAUGES = ["queued", "stored-bytes", "unwritten-bytes", "level0-files"];
+const SIMULATOR_GAUGES = ["queued", "stored-bytes", "unwritten-bytes", "compaction-debt"];
 
 function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
   const failures = new Map<string, string>();

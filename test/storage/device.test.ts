@@ -127,6 +127,23 @@ describe("other tools", () => {
     expect(JSON.stringify(runOf(setup).result({ diagnoses: true }).diagnosis)).toContain('"kind":"disk"');
   });
 
+  it.each([
+    [
+      "disk: { iops: 1000 }, storage: { engine: lsm }",
+      "A longer run would load the disk more: db1 has yet to write 0.01 MB from memory",
+    ],
+    ["disk: { size: 5kB }, storage: { engine: hash }", "Writes stalled: db1 accepted no writes for 9.9"],
+  ])("the summary of %s reports it", (db, finding) => {
+    const { summary } = runOf({ db, users: inserts(100) }).result();
+    expect([summary, ...summary.others].map(({ title, detail }) => `${title}: ${detail}`).join()).toContain(
+      finding,
+    );
+  });
+
+  it("a value size on a disk with limits gets no warning", () => {
+    expect(warningsOf(open(text(`valueSize: 1kB, ${UNCACHED}`)))).toEqual([]);
+  });
+
   it("a run without these settings has no device", () => {
     const { nodes } = createRun(open(text("disk: { fsyncLatency: 1ms, size: 1GB }"))).cluster;
     expect(nodes.map(({ device }) => device)).toEqual([undefined, undefined]);

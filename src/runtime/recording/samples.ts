@@ -474,7 +474,7 @@ function sampleBytes({ waits, cpuQueues, stores, offGrid }: Sample): number {
   return 250 + 90 * waits.length + 40 * (cpuQueues.size + offGrid.cpuQueues.size) + 2 * 70 * replicas;
 }
 
-/** The columns of a node: some of its program's measures, followed by those of the simulator. */
+/** The columns of a node: some of its program's measures, followed by those of the simulator and of its disk. */
 interface SamplingPlan {
   readonly names: readonly string[];
   /** The sampled measures of the program, with their indexes in `Program.metrics.measures`. */
@@ -512,11 +512,13 @@ function planSampling(
     }
     builtIn.set("queued", gaugeReader(program, "queued"));
     if (declared["waited"] === undefined) builtIn.set("delayed", ({ delayed }) => delayed);
-    for (const name of device?.measures ?? [])
-      builtIn.set(name, (node, nowUs) => device!.measure(node, nowUs)[name]!);
   }
   return {
-    names: [...measures.map(({ name }) => name), ...builtIn.keys()],
+    names: [
+      ...measures.map(({ name }) => name),
+      ...builtIn.keys(),
+      ...((isMeasured && device?.measures) || []),
+    ],
     measures,
     builtIn: Array.from(builtIn.values()),
     offGrid: measures
@@ -540,8 +542,11 @@ function readFields(node: Node, plan: SamplingPlan, nowUs: number, fields: Float
         : (values ??= measureNode(node, nowUs))[index]!;
     fields[names.length + at] = measure.slope === undefined ? 0 : slopeOf(node, measure);
   }
+  let disk: Readonly<Record<string, number>> | undefined;
   for (let at = measures.length; at < names.length; at++) {
-    fields[at] = builtIn[at - measures.length]!(node, nowUs);
+    fields[at] =
+      builtIn[at - measures.length]?.(node, nowUs) ??
+      (disk ??= node.device!.measure(node, nowUs))[names[at]!]!;
     fields[names.length + at] = 0;
   }
 }

@@ -54,6 +54,7 @@ import {
   type Discards,
 } from "../metrics/recovery/recovery-evidence.ts";
 import { findSkippedChecks, findSplitSessions, runChecks } from "./run-check.ts";
+import { storageSupport } from "../programs.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
 import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
@@ -408,6 +409,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     growingBacklog: pending === undefined ? growth : `${growth!}, but ${pending}`,
     largeBacklog: done && growth === undefined ? largeBacklog(cluster) : undefined,
     stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],
+    storage: done ? storageSupport?.findStorageProblems(cluster, untilUs) : undefined,
     controlPlaneWaits: describeControlPlaneWaits(view),
     lostUpdates: lossValue,
     lossKind,

@@ -12,6 +12,7 @@ import {
 import { formatLevelVerdict, LEVEL_NAMES } from "../../checkers/index.ts";
 import { formatRecovery, withCaveat, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../../metrics/index.ts";
 import { DELIVERY_CHECKS, type CheckResult } from "./checks.ts";
+import type { StorageFindings } from "../../storage/index.ts";
 import type { ClaimResult } from "../claims/claim.ts";
 import type { Outcomes } from "../metrics/operation-metrics.ts";
 import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
@@ -96,6 +97,7 @@ interface RunFacts {
   readonly refusedPromotions?: readonly string[];
   /** Describes the long waits of replica sets for their control planes. */
   readonly controlPlaneWaits?: readonly string[];
+  readonly storage?: StorageFindings | undefined;
   readonly discards?: readonly Discards[];
   /** For each store with a log, the number of updates that it applied more than once. */
   readonly duplicates?: readonly SystemCount[];
@@ -218,6 +220,8 @@ export function summarizeRun(facts: RunFacts): Summary {
     duplicates,
     requests,
     concludeRejections(facts),
+    concludeEach("Writes stalled", facts.storage?.stalls),
+    concludeEach("A longer run would load the disk more", facts.storage?.deferred, "unknown"),
     concludeEach("Replica changes waited for the control plane", facts.controlPlaneWaits),
     concludeEach("Split brain", facts.splitBrains),
     concludeEach("Promotion refused", facts.refusedPromotions),
@@ -401,8 +405,12 @@ function concludeTakeovers({ failedTakeovers = [] }: RunFacts): Conclusion | und
   };
 }
 
-function concludeEach(title: string, details: readonly string[] = []): Conclusion | undefined {
-  return details.length === 0 ? undefined : { status: "degraded", title, detail: formatList(details, "; ") };
+function concludeEach(
+  title: string,
+  details: readonly string[] = [],
+  status: Conclusion["status"] = "degraded",
+): Conclusion | undefined {
+  return details.length === 0 ? undefined : { status, title, detail: formatList(details, "; ") };
 }
 
 function concludeSessions({ splitSessions = [] }: RunFacts): Conclusion | undefined {

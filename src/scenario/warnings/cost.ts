@@ -215,9 +215,12 @@ function inexactSizes(topology: Topology): string[] {
 }
 
 function unusedSizes(topology: Topology): string[] {
-  return sizePathsOf(topology).map((path) =>
-    noEffect(path, "it requires `network.bandwidth` or `prices.crossZoneGB`"),
-  );
+  const onDisk = topology.systems
+    .filter(({ settings: { storage, disk } }) => (storage ?? disk.iops ?? disk.bandwidth) !== undefined)
+    .map((system) => formatPath([...pathOf(ownerOf(system, topology.systems)), "valueSize"]));
+  return sizePathsOf(topology)
+    .filter((path) => !onDisk.includes(formatPath(path)))
+    .map((path) => noEffect(path, "it requires `network.bandwidth` or `prices.crossZoneGB`"));
 }
 
 /** Returns the paths at which the systems of a scenario state a size. */

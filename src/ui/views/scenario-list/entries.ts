@@ -17,6 +17,7 @@ const TOPICS = [
   "caches",
   "messages",
   "services",
+  "storage",
   "pairs",
 ];
 
