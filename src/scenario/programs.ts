@@ -57,6 +57,7 @@ const DEFERRED_SETTINGS = [
   ["nemesis"],
   ["prices"],
   ["study"],
+  ["workload", "kind"],
 ];
 
 /** Returns whether a scenario's unvalidated data has one of the `DEFERRED_SETTINGS`. */

@@ -10,6 +10,7 @@ import { expandShardedNames, expandShards } from "./compile/shards.ts";
 import type { Diagnostic } from "./parse/diagnostic.ts";
 import type { Sections } from "./parse/parsed-sections.ts";
 
+export { workloads } from "../workloads/index.ts";
 export { billingOf } from "./compile/billing.ts";
 export { planFailures } from "./compile/failures.ts";
 export { planNemesis } from "./compile/nemesis.ts";

@@ -72,7 +72,7 @@ const lsm = z.strictObject({
     .min(0)
     .max(64)
     .default(10)
-    .describe("Size of each file's Bloom filter. With 0, there are no filters."),
+    .describe("Bits per key in each file's Bloom filter. With 0, there are no filters."),
 });
 
 const hash = z.strictObject({

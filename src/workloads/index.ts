@@ -4,4 +4,4 @@ export { createKeyChooser } from "./key-distribution.ts";
 export * from "./registry.ts";
 export * from "./workload-fields.ts";
 export * from "./workload.ts";
-export { KEY_VALUE_OPERATIONS, type EndpointMix } from "./key-value.ts";
+export { keyValue, KEY_VALUE_OPERATIONS, type EndpointMix } from "./key-value.ts";

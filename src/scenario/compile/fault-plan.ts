@@ -1,12 +1,11 @@
 import { withoutKeys } from "../../base/index.ts";
 import type { Fault, Operation, PlannedFault, Selector } from "../../runtime/index.ts";
 import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
-import { workloads } from "../../workloads/index.ts";
 import { HEALED_FAULTS, type FaultEntry } from "../schema/fault-schema.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import type { Path } from "../parse/source-location.ts";
 import { controllerOf } from "../topology/systems.ts";
-import { acceptsOperation } from "./workload.ts";
+import { acceptsOperation, loadedWorkloads } from "./workload.ts";
 
 /** A planned fault and the scenario entry that it comes from. */
 export interface PlannedEntry extends PlannedFault {
@@ -172,7 +171,9 @@ function messageOf({ sent, type, nth }: Extract<FaultEntry, { sent: number }>): 
  * scenario's own workload accepts it.
  */
 export function toOperation(form: object): Operation {
-  return workloads.find((kind) => acceptsOperation(kind, form))!.toOperation(form);
+  return loadedWorkloads()
+    .find((kind) => acceptsOperation(kind, form))!
+    .toOperation(form);
 }
 
 /** A node name or selector keyword in a fault, with its path relative to the entry. */

@@ -1,9 +1,15 @@
-import { workloads, type WorkloadKind } from "../../workloads/index.ts";
+import { keyValue, type WorkloadKind } from "../../workloads/index.ts";
+import { serviceSupport } from "../programs.ts";
 
-/** Returns the kind of a workload. Defaults to the first kind in the registry. */
+/** Returns the kinds of workload that have been loaded. The default kind comes first, and is always loaded. */
+export function loadedWorkloads(): readonly WorkloadKind[] {
+  return serviceSupport?.workloads ?? [keyValue];
+}
+
+/** Returns the kind of a workload. Default: `key-value`. */
 export function workloadOf(workload: object): WorkloadKind {
   const { kind } = workload as { readonly kind?: string };
-  return workloads.find(({ name }) => name === kind) ?? workloads[0]!;
+  return loadedWorkloads().find(({ name }) => name === kind) ?? keyValue;
 }
 
 /** Returns whether `form` matches the schema of one of the workload's operations. */

@@ -92,7 +92,6 @@ function withoutServices(
     values.services === undefined &&
     !hasDeferredSettings(data) &&
     (values.workload === undefined ||
-      workloadOf(values.workload).name !== "key-value" ||
       (Object.keys(mix).every((key) => KEY_VALUE_OPERATIONS.includes(key)) &&
         !script.some((entry) => "call" in entry)));
   return { values, problems: isPlain ? [] : [{ path: [], problem: "services are not loaded" }] };

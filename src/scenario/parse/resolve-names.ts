@@ -1,5 +1,6 @@
 import { UNNAMED, type Program } from "../../runtime/index.ts";
-import { workloads, type EndpointMix } from "../../workloads/index.ts";
+import type { EndpointMix } from "../../workloads/index.ts";
+import { loadedWorkloads } from "../compile/workload.ts";
 import { checkOptions } from "./node-options.ts";
 import { replicaGroupsOf, shardsOf, supportedWorkloads, type System } from "../topology/systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
@@ -142,7 +143,7 @@ function endpointsOf({ systems, groups }: Nodes): NamesByNode {
 /** Returns the operations that a store can receive. */
 function operationsOf({ program, settings }: System): string[] {
   const served = supportedWorkloads(program, settings.options);
-  return workloads
+  return loadedWorkloads()
     .filter(({ name }) => served.includes(name))
     .flatMap(({ operations, sentOperations }) => sentOperations ?? Object.keys(operations));
 }

@@ -15,7 +15,8 @@ import {
   target,
   wholeNumber,
 } from "../../runtime/index.ts";
-import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, workloads } from "../../workloads/index.ts";
+import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, type WorkloadKind } from "../../workloads/index.ts";
+import { loadedWorkloads } from "../compile/workload.ts";
 import { CONTROLLER_PROGRAM, RULE_PROGRAM, type ruleSchema } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { drift, faultSchemasFor, nemesisSchema } from "./fault-schema.ts";
@@ -262,7 +263,7 @@ type ClusterForms = [ReturnType<typeof clusterForm>];
 /** The registries that a scenario can refer to. */
 interface Registries extends ReturnType<typeof faultSchemasFor> {
   readonly programs: typeof programs;
-  readonly workloads: typeof workloads;
+  readonly workloads: readonly WorkloadKind[];
 }
 
 function clusterForm([program, { options }]: [string, Registries["programs"][string]]) {
@@ -272,7 +273,7 @@ function clusterForm([program, { options }]: [string, Registries["programs"][str
     storage: onceLoaded(storageSupport?.storageSchema)
       .optional()
       .describe(
-        "The [storage engine](storage.md) of a store. Default: records cost no I/O apart from the log.",
+        "The [storage engine](storage.md) of a store: `engine` is `btree`, `lsm` or `hash`. Default: records cost no I/O apart from the log.",
       ),
     options: (options as z.ZodType<unknown, object>).prefault({}).describe("Program options."),
   });
@@ -749,6 +750,7 @@ let cachedFormat: ReturnType<typeof formatFor> | undefined;
 export function scenarioFormat(): ReturnType<typeof formatFor> {
   if (cachedFormat?.programs !== programs) {
     assert(Object.keys(programs).length > 0, "call loadPrograms() before parsing a scenario");
+    const workloads = loadedWorkloads();
     const reshard = programs[ROUTER_PROGRAM]?.repeats?.action;
     cachedFormat = formatFor({
       programs,
