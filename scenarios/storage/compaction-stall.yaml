@@ -33,7 +33,7 @@ claims:
   - { description: "At 15 writes per second, the import causes no stall and no election.", with: { rate: 15/s }, expect: "metric(write-stalls) == 0 and metric(elections, from=3s) == 0" }
   - { description: "With five times the bandwidth, compaction keeps up.", with: { bandwidth: 500MB/s }, expect: "metric(write-stalls) == 0 and metric(elections, from=3s) == 0" }
 lesson: ./compaction-stall.md
-next: pairs/cap
+next: storage/archive-gap
 view:
   result: "{elections from 3s} elections without a failure"
   figure:

@@ -3,6 +3,7 @@ import type { ProgramRegistry } from "../runtime/index.ts";
 /** The protocols, by the value of `program` in a scenario. */
 export const protocols: ProgramRegistry = {
   abd: () => import("./abd/abd.ts"),
+  backup: () => import("./backup/backup.ts"),
   "multi-leader": () => import("./multi-leader/multi-leader.ts"),
   chain: () => import("./chain/chain.ts"),
   causal: () => import("./causal/causal.ts"),

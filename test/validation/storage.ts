@@ -1,4 +1,4 @@
-/** Storage engines, compared with closed-form results and with measurements of RocksDB 7.8.3. */
+/** Storage engines and backups, compared with closed-form results and with measurements of RocksDB 7.8.3. */
 import type { Published } from "./published.ts";
 import { toPublished, type ExactFigure, type Row } from "./queues.ts";
 
@@ -59,7 +59,62 @@ function query(rows: number, plan: string, figure: ExactFigure): Row {
   };
 }
 
+/** Snapshots every 15 minutes that are usable 2 minutes later, and a disaster `minutes` after the start of one. */
+function recoveryPoint(minutes: number, expectedMinutes: number): Row {
+  const at = 1_800 + 60 * minutes;
+  return {
+    what: `recovery point ${minutes} min after a snapshot starts`,
+    source: "age of the last usable snapshot",
+    services: `s: { program: single-node, nodes: 1, storage: { engine: hash, dataSize: 12GB } }, vault: { program: backup, nodes: 1, options: { source: s, fullInterval: 15min, bandwidth: 100MB/s } }`,
+    clients: "people: { calls: s, rate: 2/s, arrivals: constant, mix: { write: 100 }, policy: {} }",
+    faults: `{ at: ${at}s, admin: s, command: destroy }, { at: ${at}s, admin: vault, command: restore }`,
+    checks: "",
+    record: "full",
+    runs: 2,
+    until: `${at + 125}s`,
+    figures: [{ metric: "rpo", expected: expectedMinutes, within: "0.5%", scale: 1 / 60_000 }],
+  };
+}
+
+/** Daily backups that are kept for 35 days, and a delete `hours` after one of them. */
+function erasure(hours: number): Row {
+  return {
+    what: `last copy of a record that is deleted ${hours} h after a backup`,
+    source: "retention",
+    services:
+      "s: { program: single-node, nodes: 1 }, vault: { program: backup, nodes: 1, options: { source: s, retention: 840h } }",
+    clients: `people: { calls: s, count: [c], script: [{ at: 1h, client: c, write: [x, 1] }, { at: ${48 + hours}h, client: c, delete: x }] }`,
+    checks: "",
+    record: "full",
+    runs: 2,
+    until: "900h",
+    figures: [
+      { metric: "time-to-erase", expected: 35 - hours / 24, within: "0.001%", scale: 1 / 86_400_000 },
+    ],
+  };
+}
+
+/** 6 GB of log follow a backup of 100 GB. The restore starts 300 s after the disaster. */
+const recoveryTime: Row = {
+  what: "recovery time of a restore in another region",
+  source: "300 s + 100 GB at 200 MB/s + 6 GB at 50 MB/s",
+  services: `s: { program: single-node, nodes: 2, valueSize: 10MB, storage: { engine: hash, dataSize: 100GB } }, vault: { program: backup, nodes: 1, options: { source: s, archiveInterval: 10s, bandwidth: 200MB/s, replayBandwidth: 50MB/s } }`,
+  clients: `people: { calls: s, rate: 1/s, arrivals: constant, maxOperations: 600, mix: { write: 100 } }, later: { calls: s, from: 1615s, rate: 4/s, mix: { write: 100 } }`,
+  faults: "{ at: 700s, crash: s1 }, { at: 1000s, admin: vault, command: restore, target: s2 }",
+  checks: "",
+  record: "full",
+  runs: 4,
+  until: "1630s",
+  figures: [{ metric: "rto", expected: 920, within: "0.1%", scale: 1 / 1_000 }],
+};
+
 const rows: readonly Row[] = [
+  recoveryPoint(2.01, 2.01),
+  recoveryPoint(9.5, 9.5),
+  recoveryPoint(1.99, 16.99),
+  recoveryTime,
+  erasure(0.24),
+  erasure(23.76),
   query(1_000, "index", { metric: "read-amplification", expected: 951.7, within: "0.5%", scale: 1_000 }),
   query(2_877, "index", { metric: "latency mean", expected: 10_000, within: "0.5%" }),
   query(2_877, "full-scan", { metric: "latency mean", expected: 10_000, within: "0.5%" }),

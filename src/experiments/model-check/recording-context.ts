@@ -214,6 +214,7 @@ export class RecordingContext implements Context {
       },
       sync: (token) => void issueSync(currentDisk(), token, false),
       put() {},
+      usage: () => ({ recordBytes: 0 }),
     };
   }
 }

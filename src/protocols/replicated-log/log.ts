@@ -27,6 +27,8 @@ export interface Entry {
   /** The state machine command, or null for the no-op that starts an epoch. */
   readonly command: ClientRequest | null;
   readonly client: NodeId;
+  /** When the entry was created, in microseconds. Set only in a log that is archived. */
+  readonly timeUs?: number;
 }
 
 /**
@@ -109,6 +111,15 @@ export function append(log: DurableLog, entry: Entry, ctx: Context): void {
   pushTo(log.entries, entry);
   ctx.disk.append(FILE, entry);
   putRecords(entry.command, ctx);
+  log.isDirty = true;
+}
+
+/** Appends entries whose effects the storage engine already has, such as those of a restored backup. */
+export function loadEntries(log: DurableLog, entries: readonly Entry[], ctx: Context): void {
+  for (const entry of entries) {
+    pushTo(log.entries, entry);
+    ctx.disk.append(FILE, entry);
+  }
   log.isDirty = true;
 }
 

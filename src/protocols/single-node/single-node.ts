@@ -29,6 +29,7 @@ import {
   type NodeId,
   type Program,
 } from "../../runtime/index.ts";
+import { BACKUP_MESSAGES, describeBackupMessage, type BackupMessage } from "../backup/messages.ts";
 import { describeClientMessage, keyRows, logCells, logRow } from "../replicated-log/describe.ts";
 import { replay } from "../replicated-log/replication.ts";
 import {
@@ -65,9 +66,23 @@ import {
   unpublished,
   type Publisher,
 } from "./publisher.ts";
+import {
+  destroy,
+  finishLoad,
+  onBackupMessage,
+  onCopyTimer,
+  onLoadTimer,
+  ROLE_CELL,
+  termOf,
+  whyUnsupported,
+  type Copy,
+  type Load,
+  type Role,
+} from "./recovery.ts";
 
 /**
- * The number of commands between log compactions. The log is never compacted in two cases:
+ * The number of commands between log compactions. The log is never compacted in these cases:
+ * - A backup repository reads it.
  * - The run records its history of operations. The old log entries are then kept so that they can be displayed.
  * - The `cdc` (change data capture) option is set, which publishes the entries to another system.
  */
@@ -75,7 +90,8 @@ const COMPACT_EVERY = 1_024;
 
 /** The state of a replica, as plain data. The first replica holds all data, and the others redirect to it. */
 export interface SingleNodeState {
-  readonly self: NodeId;
+  role: Role;
+  /** The node to which a spare redirects. */
   readonly server: NodeId;
   readonly log: DurableLog;
   /**
@@ -83,7 +99,13 @@ export interface SingleNodeState {
    * lose.
    */
   applied: number;
-  readonly machine: SessionStore;
+  machine: SessionStore;
+  /** Whether a backup repository reads the log. */
+  readonly isArchived: boolean;
+  /** The backup in progress, the number of backups since the node started, and the latest restore. */
+  copy?: Copy | undefined;
+  copies: number;
+  load?: Load | undefined;
   /** `publisher` is present only with the `cdc` option, and `window` only with `idempotency`. */
   readonly publisher?: Publisher;
   readonly window?: DeduplicationWindow;
@@ -116,22 +138,29 @@ const hasOutbox = (options: unknown): boolean => (options as SingleNodeOptions).
  * It uses write-ahead logging (Gray & Reuter, "Transaction Processing", 1993, §9.2) with group commit, and replays the
  * log after a crash.
  */
-export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, SingleNodeOptions> = {
+export const singleNode: Program<
+  SingleNodeState,
+  ClientRequest | ClientReply | BackupMessage,
+  SingleNodeOptions
+> = {
   name: "single-node",
-  messages: CLIENT_MESSAGES,
-  timers: ["publish", ...RPC_TIMERS],
+  messages: { ...CLIENT_MESSAGES, ...BACKUP_MESSAGES },
+  timers: ["publish", ...RPC_TIMERS, "transfer", "read", "load"],
   init: (options, ctx) => start(createLog(), options, ctx),
   onRestart: (durable: Durable, ctx, options) => start(createLog(durable), options, ctx, durable),
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") {
       if (isReplaying(state, ctx)) state.replaying!.ignoredUntilUs = ctx.monotonicTime() + 1;
       else onRequest(state, from, message, ctx);
-    } else if (state.publisher !== undefined) {
+    } else if (message.kind !== "Response") onBackupMessage(state, from, message, ctx);
+    else if (state.publisher !== undefined) {
       onResponse({ rpc: state.publisher.rpc, ctx }, from, message);
       takePublishResult(state.publisher, state.log, state.applied, ctx);
     }
   },
   onTimer(state, name, ctx, key) {
+    if (name === "load") return onLoadTimer(state, ctx);
+    if (name === "transfer" || name === "read") return onCopyTimer(state, key, ctx);
     const { publisher } = state;
     if (publisher === undefined) return;
     if (name !== "publish") {
@@ -147,6 +176,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     onDisk(state, sync, ctx) {
       onFlushed(state.log, sync, ctx);
       applyDurable(state, ctx);
+      finishLoad(state, ctx);
     },
   },
   network: {
@@ -157,9 +187,18 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     },
   },
   timing: { readsWallClock: ({ idempotency }) => idempotency !== undefined },
+  admin: {
+    commands: ["destroy"],
+    onCommand(state, _command, _target, ctx) {
+      if (state.role === "spare" || state.role === "offline") return `${ctx.nameOf(ctx.self)} has no data`;
+      const reason = whyUnsupported(state);
+      if (reason === undefined) destroy(state, ctx);
+      return reason;
+    },
+  },
   config: {
-    untriggeredOptions({ self, server, hasDeduplicated, publisher }) {
-      const isSpare = self !== server && "a spare stores no data";
+    untriggeredOptions({ role, hasDeduplicated, publisher }) {
+      const isSpare = role === "spare" && "a spare stores no data";
       const idempotency = hasDeduplicated !== true && "no duplicate dropped";
       const policy = untriggeredLayers(
         "cdc.policy",
@@ -178,12 +217,19 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   },
   store: {
     usesEngine: true,
-    contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
+    contents: ({ role, machine }) => (hasData(role) ? machine.store : undefined),
     migratesKeys: ({ cdc, idempotency }) => (cdc ?? idempotency) === undefined,
-    log: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
+    log: ({ role, log }) => (hasData(role) ? commandsOf(log) : undefined),
     committedCount: ({ applied }) => applied,
   },
-  replication: { roleOf: (state) => ({ role: roleOf(state), term: 0 }), roles: ["primary", "spare"] },
+  erasure: {
+    retainsUntilUs: ({ machine }, key) => (readKey(machine.store, key) === null ? 0 : Infinity),
+    isDurable: true,
+  },
+  replication: {
+    roleOf: (state) => ({ role: state.role, term: termOf(state) }),
+    roles: ["primary", "spare", "standby", "offline"],
+  },
   server: {
     checksFences: true,
     deduplicatesOnlyWrites: ({ idempotency }) => (idempotency === undefined ? undefined : "idempotency"),
@@ -237,12 +283,15 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   },
   display: {
     describe,
-    describeMessage: describeClientMessage,
+    describeMessage: (message, names) =>
+      message.kind === "Request" || message.kind === "Response"
+        ? describeClientMessage(message, names)
+        : describeBackupMessage(message),
     notes: ["role", "commit"],
     assumptions: [
       "The log is never compacted. Without `replayTime`, a restarted node replays it instantly.",
       "Client sessions never expire.",
-      "Only the first replica stores data.",
+      "Only the first replica stores data, unless a backup is restored to another.",
     ],
   },
 };
@@ -253,15 +302,18 @@ export const entry = createProgramEntry({
   problems: singleNodeProblems,
   calls: singleNodeCalls,
   demand: singleNodeDemand,
-  link: (options, linked) => (options.cdc === undefined ? options : { ...options, linked }),
+  link: (options, linked) =>
+    options.cdc === undefined && linked.isLogRead !== true ? options : { ...options, linked },
 });
 
 function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?: Durable): SingleNodeState {
   const server = ctx.replicas[0]!;
   const { cdc, idempotency, linked } = options;
   const state: SingleNodeState = {
-    self: ctx.self,
+    role: (disk?.cells[ROLE_CELL] as Role | undefined) ?? (ctx.self === server ? "primary" : "spare"),
     server,
+    isArchived: linked?.isLogRead === true,
+    copies: 0,
     log,
     applied: log.durable,
     machine: replay(log, log.durable),
@@ -275,7 +327,7 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
       ? {}
       : { replaying: planReplay(log, options, ctx) }),
   };
-  ctx.annotate("role", roleOf(state), 0);
+  ctx.annotate("role", state.role, termOf(state));
   if (state.publisher !== undefined) publishNext(state.publisher, log, state.applied, ctx);
   return state;
 }
@@ -303,8 +355,13 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
   const requestError = requestErrorOf(request);
   if (requestError !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: requestError });
-  } else if (state.self !== state.server) {
-    ctx.respond(from, { session, id, outcome: "redirect", leader: state.server });
+  } else if (state.role !== "primary") {
+    ctx.respond(from, {
+      session,
+      id,
+      outcome: "redirect",
+      ...(state.server !== ctx.self && { leader: state.server }),
+    });
   } else if (request.f === "read") {
     ctx
       .afterRead(key)
@@ -319,7 +376,8 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
       ctx,
     );
   } else {
-    append(state.log, { epoch: 0, command: request, client: from }, ctx);
+    const entry = { epoch: state.isArchived ? termOf(state) : 0, command: request, client: from };
+    append(state.log, state.isArchived ? { ...entry, timeUs: ctx.monotonicTime() } : entry, ctx);
     flush(state.log, ctx);
   }
 }
@@ -363,7 +421,7 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   const compacted = log.entries.fold?.count ?? 0;
   // Do not compact the log if the node publishes its changes (the `cdc` option), because that could remove entries that
   // have not been published yet.
-  const canCompact = !ctx.recordsHistory && publisher === undefined;
+  const canCompact = !ctx.recordsHistory && publisher === undefined && !state.isArchived;
   if (canCompact && state.applied >= compacted + COMPACT_EVERY)
     compactLog(log, state.applied, clone(machine), ctx);
 }
@@ -372,8 +430,9 @@ function edgesOf({ publisher }: { readonly publisher?: Publisher | undefined }):
   return publisher?.rpc.edges ?? [];
 }
 
-function roleOf({ self, server }: SingleNodeState): string {
-  return self === server ? "primary" : "spare";
+/** Returns whether a node's data counts as the store's. That of an offline node is empty. */
+function hasData(role: Role): boolean {
+  return role === "primary" || role === "offline";
 }
 
 function describe(state: SingleNodeState): NodeDescription {
@@ -386,5 +445,5 @@ function describe(state: SingleNodeState): NodeDescription {
     ...published,
     ...keyRows(machine.store),
   ];
-  return { role: roleOf(state), term: 0, rows, log: logCells(log, applied) };
+  return { role: state.role, term: termOf(state), rows, log: logCells(log, applied) };
 }

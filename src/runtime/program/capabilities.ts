@@ -510,6 +510,14 @@ export interface ForwardingCapability<S, O> {
   cachesWrites?(options: O): string | undefined;
 }
 
+/** For a program whose copies of a record are not just its `StoreCapability.contents`. Used by `time-to-erase`. */
+export interface ErasureCapability<S> {
+  /** Returns the time until which the node has a value for a key if nothing else happens, in microseconds, or 0. */
+  retainsUntilUs(state: S, key: string): number;
+  /** Whether the copies survive a crash. */
+  readonly isDurable: boolean;
+}
+
 /** The capability of a program that defines safety invariants. The simulator checks them after every event. */
 export interface SafetyCapability<S> {
   /** Predicates over all nodes' states that must hold after every event. */

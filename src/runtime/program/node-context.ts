@@ -11,6 +11,7 @@ import { selectorsOfSlot } from "../faults/select-nodes.ts";
 import type { Groups } from "../groups.ts";
 import { closeAfterTimeout, closeConnection } from "../network/connections.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
+import { DEFAULT_MESSAGE_BYTES } from "../network/message-size.ts";
 import type { Node, NodeStatus } from "../node/node.ts";
 import { isUnusedShard } from "../node/shard-use.ts";
 import type {
@@ -322,6 +323,14 @@ class NodeDisk implements Disk {
 
   put(key: string): void {
     this.#node.device?.put(this.#cluster, this.#node, key);
+  }
+
+  usage(): ReturnType<Disk["usage"]> {
+    const node = this.#node;
+    return {
+      recordBytes: node.spec.sizes?.valueBytes ?? DEFAULT_MESSAGE_BYTES,
+      storedBytes: node.device?.measure(node, this.#cluster.nowUs)["stored-bytes"],
+    };
   }
 
   compact(file: string, count: number, result: unknown): void {

@@ -168,6 +168,8 @@ export interface Linked {
   readonly endpoints: Readonly<Record<string, "read" | "write" | undefined>>;
   /** Set if an earlier system in the scenario runs the same program and calls the same systems. */
   readonly isLaterCaller?: true;
+  /** Set if another system's call has `readsLog`. */
+  readonly isLogRead?: true;
   /** Set only if the program is a cache. */
   readonly cached?: CachedReads;
 }
@@ -257,6 +259,8 @@ export interface SystemCall {
   readonly isTested?: boolean;
   /** Set if a program that responds before its other calls, as a stream does, waits for this one. */
   readonly isAwaited?: true;
+  /** Set if the caller reads the callee's log, which must then not be compacted. */
+  readonly readsLog?: true;
   /** Whether the call deletes its key. */
   readonly deletes?: boolean;
   /**

@@ -12,6 +12,7 @@ import type {
   ConfigCapability,
   ControllerCapability,
   DiskCapability,
+  ErasureCapability,
   ForwardingCapability,
   ModelCheckingCapability,
   NetworkCapability,
@@ -89,6 +90,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown> 
   readonly replication?: ReplicationCapability<S, O>;
   readonly server?: ServerCapability<S, O>;
   readonly forwarding?: ForwardingCapability<S, O>;
+  readonly erasure?: ErasureCapability<S>;
   readonly safety?: SafetyCapability<S>;
   readonly modelChecking?: ModelCheckingCapability<S>;
   readonly metrics?: MetricsCapability<S>;
@@ -346,6 +348,8 @@ export interface Disk {
    * the node's storage engine, which may delay the next sync. It changes no content.
    */
   put(key: string): void;
+  /** Returns the system's `valueSize`, and the space that the node's storage engine uses if it has one, in bytes. */
+  usage(): { readonly recordBytes: number; readonly storedBytes?: number | undefined };
   /**
    * Compacts a file by replacing its first `count` values with a snapshot, `result` (see `foldList`). Does nothing if
    * fewer than `count` values are durable. Code that reads the file after a restart must start from the snapshot.

@@ -97,11 +97,21 @@ class Linker {
   readonly #sections: Sections;
   /** The program and callees of each system that has been linked. */
   readonly #callers = new Set<string>();
+  #knownReadLogs: ReadonlySet<string | undefined> | undefined;
 
   constructor(graph: EndpointGraph, data: unknown, sections: Sections) {
     this.#graph = graph;
     this.#data = data;
     this.#sections = sections;
+  }
+
+  /** Returns the names of the systems whose log another system reads. */
+  #readLogs(): ReadonlySet<string | undefined> {
+    return (this.#knownReadLogs ??= new Set(
+      systemsOf(this.#sections).flatMap((one) =>
+        this.#graph.callsOf(one).flatMap(({ readsLog, system }) => (readsLog ? system : [])),
+      ),
+    ));
   }
 
   linkSystem(system: System): System["settings"] {
@@ -125,6 +135,7 @@ class Linker {
     const linked: Linked = {
       system: system.name,
       ...(this.#callers.has(caller) && { isLaterCaller: true }),
+      ...(this.#readLogs().has(system.name) && { isLogRead: true }),
       targets: Object.fromEntries(
         calls.map(({ system: name, endpoint }) => {
           const callee = graph.system(name)!;

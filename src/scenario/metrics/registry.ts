@@ -2,6 +2,7 @@ import { callMetrics } from "./call-metrics.ts";
 import { clockMetrics } from "./clock-metrics.ts";
 import { costMetrics } from "./cost-metrics.ts";
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
+import { disasterMetrics } from "./stores/disaster-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { unknownIfMismatched } from "./stores/down-stores.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
@@ -30,6 +31,7 @@ const dataMetrics: readonly Metric[] = [
   resurrectedKeys,
   discardedWritesMetric,
   ...deliveryMetrics,
+  ...disasterMetrics,
 ];
 
 /**

@@ -3,7 +3,6 @@ import type { z } from "zod";
 import { KEY_VALUE_OPERATIONS } from "../../workloads/index.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { parseRestartSettings } from "../compile/restart-settings.ts";
-import { workloadOf } from "../compile/workload.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
 import { hasDeferredSettings, serviceSupport } from "../programs.ts";
 import type { Param, Scenario } from "../scenario.ts";

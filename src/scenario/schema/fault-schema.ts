@@ -310,6 +310,7 @@ const faultForms = (known: typeof workloads) => ({
             .describe(
               "New replication settings of a stream, of which omitted keys keep their values, or the new `replication` of a `multi-leader` store.",
             ),
+          pointInTime: positiveDuration.describe("New `pointInTime` of a backup repository."),
           records: recordsSchema.describe("New records of a registry, for all of its names."),
           ttl: duration.describe(
             "New TTL of a registry's answers or a cache's entries. Those that are already cached keep theirs.",

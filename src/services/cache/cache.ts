@@ -34,7 +34,15 @@ import {
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { createCache, purge, warmUp, type CacheState, type CrashLosses, type Task } from "./state.ts";
+import {
+  entryKeysOf,
+  createCache,
+  purge,
+  warmUp,
+  type CacheState,
+  type CrashLosses,
+  type Task,
+} from "./state.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
 import { cacheMetrics } from "./metrics.ts";
 import {
@@ -153,6 +161,16 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
       writePolicy === "write-through" || writePolicy === "write-behind"
         ? `writePolicy: ${writePolicy}`
         : undefined,
+  },
+  erasure: {
+    retainsUntilUs: (state, key) =>
+      Math.max(
+        ...entryKeysOf(state, key).map((own) => {
+          const { value = null, freshUntilUs = 0 } = state.entries.get(own) ?? {};
+          return value === null ? 0 : freshUntilUs + state.options.staleWhileRevalidate;
+        }),
+      ),
+    isDurable: false,
   },
   metrics: {
     saveAccounting: countCrashLosses,

@@ -174,6 +174,7 @@ export class RaftHarness {
         write: (cell, value) => void this.#writes.push(() => void (disk.cells[cell] = value)),
         append: (_file, value) => void this.#writes.push(() => pushTo(disk.files.log, value)),
         put: () => {},
+        usage: () => ({ recordBytes: 0 }),
         compact: () => {},
         truncate: (_file, length) => void this.#writes.push(() => truncate(disk.files.log, length)),
         sync: (token) => {

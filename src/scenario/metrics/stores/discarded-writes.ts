@@ -39,17 +39,26 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   scope: "clients",
   whyNone: (view) => describeUnloggedStore(reachedStores(view).filter((node) => !keepsLatestWrite(node))),
   compute(view) {
-    const whole = { ...view, ...view.whole };
-    const reached = new Set(reachedStores(view));
-    const traces = traceStores(whole).filter(({ store }) => reached.has(store));
+    const traces = reachedTraces(view);
     if (traces.length === 0) return null;
-    const found = new Set([...traces.flatMap(findDiscarded), ...findLosers(whole, traces).certain]);
-    const count = view.operations.filter((operation) => found.has(operation)).length;
+    const count = findDiscardedWrites(view, traces).length;
     return count === 0 && hasUntracedUpdates(view, traces) ? null : count;
   },
 });
 
 export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
+
+function reachedTraces(view: RunView): StoreTrace[] {
+  const reached = new Set(reachedStores(view));
+  return traceStores({ ...view, ...view.whole }).filter(({ store }) => reached.has(store));
+}
+
+/** Returns the operations that `discarded-writes` counts. */
+export function findDiscardedWrites(view: RunView, traces = reachedTraces(view)): Operation[] {
+  const losers = findLosers({ ...view, ...view.whole }, traces).certain;
+  const found = new Set([...traces.flatMap(findDiscarded), ...losers]);
+  return view.operations.filter((operation) => found.has(operation));
+}
 
 /**
  * Counts the acknowledged updates that are discarded if the latest leader's log prevails. Returns 0 unless replicas end
