@@ -38,6 +38,7 @@ export { countClients, untriggeredOptions, type Node, type NodeSpec } from "./no
 export { isUnusedShard } from "./node/shard-use.ts";
 export * from "./program/program.ts";
 export * from "./program/demand.ts";
+export * from "./program/record.ts";
 export * from "./program/scaling.ts";
 export * from "./program/program-entry.ts";
 export type * from "./program/program-metric.ts";

@@ -16,6 +16,7 @@ import { DEFAULT_PROGRAM, ROUTER_PROGRAM, services, STREAM_PROGRAMS } from "../s
 import { ENGINE } from "./engine.ts";
 import { KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./metrics/known-metrics.ts";
 import { valueAtPath } from "./parse/source-location.ts";
+import type * as SchemaSupport from "./schema-support.ts";
 import type * as ServiceSupport from "./service-support.ts";
 import type * as StorageSupport from "./storage-support.ts";
 
@@ -46,6 +47,9 @@ export let serviceSupport: typeof ServiceSupport | undefined;
 /** Undefined until all programs have been loaded, or those of a scenario with one of the `STORAGE_SETTINGS`. */
 export let storageSupport: typeof StorageSupport | undefined;
 
+/** Undefined until all programs have been loaded, or those of a scenario with `schemas`. */
+export let schemaSupport: typeof SchemaSupport | undefined;
+
 const STORAGE_SETTINGS = [["storage"], ["disk", "iops"], ["disk", "bandwidth"]];
 
 /** The settings that need `serviceSupport` even in a scenario without services. */
@@ -70,11 +74,13 @@ export function hasDeferredSettings(data: unknown): boolean {
  *
  * @param selected - The programs to load. Default: all.
  * @param hasStorage - Whether to load `storageSupport`. Default: true without `selected`.
+ * @param hasSchemas - Whether to load `schemaSupport`. Default: true without `selected`.
  * @returns False if they were all loaded already.
  */
 export async function loadPrograms(
   selected?: readonly string[],
   hasStorage = selected === undefined,
+  hasSchemas = selected === undefined,
 ): Promise<boolean> {
   const names = selected ?? Object.keys(active);
   const loaders = names
@@ -82,12 +88,15 @@ export async function loadPrograms(
     .filter((entry): entry is ProgramLoader => typeof entry === "function" && !loadedEntries.has(entry));
   const needsSupport = serviceSupport === undefined && names.some((name) => !Object.hasOwn(protocols, name));
   const needsStorage = storageSupport === undefined && hasStorage;
-  if (loaders.length === 0 && !needsSupport && !needsStorage) return false;
-  const [modules, support, storage] = await Promise.all([
+  const needsSchemas = schemaSupport === undefined && hasSchemas;
+  if (loaders.length === 0 && !needsSupport && !needsStorage && !needsSchemas) return false;
+  const [modules, support, storage, schemas] = await Promise.all([
     Promise.all(loaders.map((load) => load())),
     needsSupport ? import("./service-support.ts") : undefined,
     needsStorage ? import("./storage-support.ts") : undefined,
+    needsSchemas ? import("./schema-support.ts") : undefined,
   ]);
+  schemaSupport ??= schemas;
   serviceSupport ??= support;
   storageSupport ??= storage;
   for (const [index, { entry }] of modules.entries()) loadedEntries.set(loaders[index]!, entry);
@@ -115,7 +124,10 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
   const hasStorage = [valueAtPath(data, ["cluster"]), ...systems].some((system) =>
     STORAGE_SETTINGS.some((path) => valueAtPath(system, path) !== undefined),
   );
-  return areKnown ? loadPrograms([...new Set([...names, ...implicit])], hasStorage) : loadPrograms();
+  const hasSchemas = valueAtPath(data, ["schemas"]) !== undefined;
+  return areKnown
+    ? loadPrograms([...new Set([...names, ...implicit])], hasStorage, hasSchemas)
+    : loadPrograms();
 }
 
 /** Replaces the active registry for the whole thread. To replace it temporarily, use `withRegistry`. */

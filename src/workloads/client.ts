@@ -68,6 +68,7 @@ import {
   type Operation,
   type Program,
   type UpdateStep,
+  payloadOf,
 } from "../runtime/index.ts";
 import { hasDefiniteResult, type HistoryEntry, type Value } from "../history/index.ts";
 import { clientMeasures, measureClient } from "./client-measures.ts";
@@ -474,7 +475,8 @@ class Client {
   }
 
   #onEnd(state: ClientState, ended: CallResult, ctx: Context): void {
-    const { call, type, value, error, response } = ended;
+    const { call, type, error, response } = ended;
+    const value = payloadOf(ended.value);
     const { session, operation } = call;
     if (ctx.recordsSpans) ctx.endSpan(call.context?.span ?? NO_SPAN, error);
     // A `fail` response without an `error` means that the comparison of a `cas` failed, and the metrics count it as a

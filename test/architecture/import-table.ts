@@ -20,6 +20,7 @@ const belowScenario = [
   "metrics",
   "rpc",
   "storage",
+  "schemas",
   ...programs,
   "checkers",
 ];
@@ -41,6 +42,7 @@ const table: Record<string, Layer> = {
   runtime: { layers: ["base", "kernel", "history"], packages: ["zod"] },
   metrics: { layers: ["base", "kernel", "runtime", "history"], packages: [] },
   storage: { layers: ["base", "kernel", "runtime"], packages: ["zod"] },
+  schemas: { layers: ["base", "runtime"], packages: ["zod"] },
   rpc: { layers: ["base", "runtime"], packages: ["zod"] },
   protocols: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
   services: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },

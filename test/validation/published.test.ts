@@ -14,6 +14,7 @@ import { queues } from "./queues.ts";
 import { quorums } from "./quorums.ts";
 import { discovery } from "./discovery.ts";
 import { replicaSets } from "./replica-sets.ts";
+import { schemas } from "./schemas.ts";
 import { shards } from "./shards.ts";
 import { routes } from "./routes.ts";
 import { storage } from "./storage.ts";
@@ -39,6 +40,7 @@ const experiments = [
   ...discovery,
   ...shards,
   ...routes,
+  ...schemas,
   ...cost,
   ...storage,
 ];

@@ -15,6 +15,7 @@ export interface Row {
   readonly source: string;
   readonly services: string;
   readonly clients: string;
+  readonly schemas?: string;
   readonly faults?: string;
   readonly controllers?: string;
   readonly network?: string;
@@ -377,6 +378,7 @@ export function toPublished({
   source,
   services,
   clients,
+  schemas,
   faults,
   controllers,
   network,
@@ -398,6 +400,7 @@ export function toPublished({
       set: [
         ["services", `{ ${services} }`],
         ["clients", `{ ${clients} }`],
+        ...(schemas === undefined ? [] : [["schemas", `{ ${schemas} }`] as const]),
         ...(network === undefined ? [] : [["network", `{ ${network} }`] as const]),
         ...(faults === undefined ? [] : [["faults", `[${faults}]`] as const]),
         ...(controllers === undefined ? [] : [["controllers", `{ ${controllers} }`] as const]),

@@ -77,7 +77,15 @@ export interface VariedParam {
   readonly values: readonly unknown[];
 }
 
-const PRESERVED_SECTIONS = ["lightcone", "cluster", "services", "network", "clients", "controllers"];
+const PRESERVED_SECTIONS = [
+  "lightcone",
+  "cluster",
+  "services",
+  "schemas",
+  "network",
+  "clients",
+  "controllers",
+];
 
 /**
  * The keys of the scenario's `workload` section that fuzzing drops, because they control which client operations are
@@ -296,6 +304,7 @@ const KEY_ORDER = [
   "summary",
   "cluster",
   "services",
+  "schemas",
   "network",
   "clients",
   "workload",

@@ -1,5 +1,6 @@
 /** The sizes of messages on the wire, which determine transmission delays and billed traffic. See docs/cost.md. */
 import { withFields } from "../../base/index.ts";
+import type { Value } from "../../history/index.ts";
 import type { NodeSpec } from "../node/node.ts";
 import type { ClientReply, ClientRequest, Message } from "../program/program.ts";
 import { isProbe } from "../recording/samples.ts";
@@ -15,13 +16,14 @@ export interface ExchangeSizes {
 
 /** The sizes that a scenario states for the messages of one replica. */
 export interface StatedSizes {
-  /** Returns the sizes of a request to this replica. */
-  ofRequest(request: Pick<ClientRequest, "endpoint" | "f" | "batchSize">): ExchangeSizes;
+  /** Returns the sizes of a request to this replica. `value` is that of the request or of its response. */
+  ofRequest(request: Pick<ClientRequest, "endpoint" | "f" | "batchSize">, value?: Value): ExchangeSizes;
   /** The size of each value in the replica's replication messages. */
   readonly valueBytes: number | undefined;
 }
 
 interface SizedMessage extends Message {
+  readonly value?: Value;
   readonly wireBytes?: number | undefined;
 }
 
@@ -39,7 +41,8 @@ export function withStatedSize(
   if (message.kind !== "Request" && message.kind !== "Response") return message;
   const [request, server] =
     message.kind === "Request" ? [message as ClientRequest, receiver] : [answered, sender];
-  const sizes = request === undefined || isProbe(request) ? undefined : server.sizes?.ofRequest(request);
+  const sizes =
+    request === undefined || isProbe(request) ? undefined : server.sizes?.ofRequest(request, message.value);
   const wireBytes =
     message.kind === "Request"
       ? sizes?.requestBytes

@@ -27,6 +27,7 @@ export const ERRORS = {
   throttled: transient,
   "deadline-exceeded": transient,
   internal: transient,
+  "decode-error": transient,
   "pool-timeout": transient,
   "lock-timeout": transient,
   conflict: transient,

@@ -3,6 +3,7 @@ import type { ReplicaSlot } from "../node/control.ts";
 import type { Demand, DemandContext, RequestClass } from "./demand.ts";
 import type { Message, Program } from "./program.ts";
 import type { ProgramMetric } from "./program-metric.ts";
+import type { Resolutions } from "./record.ts";
 import type { Scaling } from "./scaling.ts";
 
 /**
@@ -172,6 +173,8 @@ export interface Linked {
   readonly isLogRead?: true;
   /** Set only if the program is a cache. */
   readonly cached?: CachedReads;
+  /** Set if the scenario has `schemas`. Null if they are invalid. */
+  readonly resolutions?: Resolutions | null;
 }
 
 /** The reads that can reach a cache. */

@@ -79,6 +79,7 @@ export function isDeclaredVariant({ claims, document, original, set, written }: 
 const MODEL_SECTIONS = [
   "cluster",
   "services",
+  "schemas",
   "network",
   "workload",
   "clients",

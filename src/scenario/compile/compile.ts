@@ -21,7 +21,7 @@ import {
   type System,
 } from "../topology/systems.ts";
 import type { RegistryUser } from "../topology/discovery.ts";
-import { programs, serviceSupport, storageSupport } from "../programs.ts";
+import { programs, schemaSupport, serviceSupport, storageSupport } from "../programs.ts";
 import { workloadOf } from "./workload.ts";
 
 /**
@@ -81,7 +81,11 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
   let id = 0;
   const spares = new Set(systems.flatMap(sparesOf));
   const firstIds = firstIdsOf(systems);
-  const sizesOf = serviceSupport?.statedSizesOf(systems, replicaOptions);
+  const sizesOf = serviceSupport?.statedSizesOf(
+    systems,
+    replicaOptions,
+    schemaSupport?.recordSizesOf(document),
+  );
   return systems.flatMap((system) => {
     const { name: group, program, settings, replicas } = system;
     const { replicaSet, shardOf, isReserved } = settings;

@@ -5,7 +5,7 @@ import { KEY_VALUE_OPERATIONS, type EndpointMix } from "../../workloads/index.ts
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
-import { programs } from "../programs.ts";
+import { programs, schemaSupport } from "../programs.ts";
 import { batchKeyUses } from "../topology/batches.ts";
 import { EndpointGraph, formatSite, isAccess, isAsync } from "../topology/endpoints.ts";
 import { systemsOf, unsupportedBy, type System } from "../topology/systems.ts";
@@ -150,6 +150,9 @@ class Linker {
       ),
       ...(initialEntries !== undefined && {
         cached: cachedReads(system, initialEntries, graph, this.#sections),
+      }),
+      ...(valueAtPath(this.#data, ["schemas"]) !== undefined && {
+        resolutions: schemaSupport?.linkSchemas(this.#sections) ?? null,
       }),
     };
     this.#callers.add(caller);

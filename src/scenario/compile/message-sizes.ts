@@ -1,16 +1,26 @@
 /** Resolves `requestSize`, `responseSize` and `valueSize` to the sizes of the requests that each system receives. */
 import { memoize, reachable } from "../../base/index.ts";
-import { DEFAULT_MESSAGE_BYTES, type ExchangeSizes, type StatedSizes } from "../../runtime/index.ts";
+import {
+  DEFAULT_MESSAGE_BYTES,
+  type ExchangeSizes,
+  type StatedSizes,
+  type Value,
+} from "../../runtime/index.ts";
 import { programs } from "../programs.ts";
 import { findSystem, isStore, type System } from "../topology/systems.ts";
+
+type RecordSize = (value: Value) => number | undefined;
 
 /**
  * Returns the sizes of a replica's messages, given its system and options. Returns undefined if the scenario states no
  * size, so that such a run does no additional work.
+ *
+ * @param ofRecord - Returns the size of a value in bytes, if its schema states one.
  */
 export function statedSizesOf(
   systems: readonly System[],
   replicaOptions: readonly unknown[],
+  ofRecord?: RecordSize,
 ): ((system: System, options: unknown) => StatedSizes) | undefined {
   let id = 0;
   const hasSizes = ({ program, settings, replicas }: System): boolean =>
@@ -18,14 +28,19 @@ export function statedSizesOf(
     Array.from(new Set(replicaOptions.slice(id, (id += replicas.length)))).some(
       (options) => (program.server?.sizes?.(options).size ?? 0) > 0,
     );
-  if (!systems.some(hasSizes)) return undefined;
+  if (ofRecord === undefined && !systems.some(hasSizes)) return undefined;
   const bySystem = memoize((system: System) =>
-    memoize((options: unknown) => sizesAt(system, options, systems)),
+    memoize((options: unknown) => sizesAt(system, options, systems, ofRecord)),
   );
   return (system, options) => bySystem(system)(options);
 }
 
-function sizesAt(system: System, options: unknown, systems: readonly System[]): StatedSizes {
+function sizesAt(
+  system: System,
+  options: unknown,
+  systems: readonly System[],
+  ofRecord?: RecordSize,
+): StatedSizes {
   const [reads, writes] = [true, false].map((isRead) =>
     memoize((endpoint: string | undefined) => {
       const all = sizesBehind(system, options, systems, endpoint, isRead);
@@ -38,8 +53,15 @@ function sizesAt(system: System, options: unknown, systems: readonly System[]): 
     }),
   );
   return {
-    ofRequest({ endpoint, f, batchSize }) {
+    ofRequest({ endpoint, f, batchSize }, value = null) {
       const sizes = (f === "read" ? reads! : writes!)(endpoint);
+      const recordBytes = ofRecord?.(value);
+      // The response to a write repeats the value, but only as an acknowledgment.
+      if (recordBytes !== undefined)
+        return {
+          ...sizes,
+          [f === "read" ? "responseBytes" : "requestBytes"]: recordBytes * (batchSize ?? 1),
+        };
       if (batchSize === undefined || !sizes.isPerItem) return sizes;
       const { requestBytes, responseBytes } = sizes;
       return {

@@ -34,6 +34,15 @@ export const SERIES = {
   "new-requests": define("New requests", RATE_UNIT, "clients", "Operations started, excluding retries."),
   goodput: define("Goodput", RATE_UNIT, "clients", "Operations that succeeded."),
   errors: define("Errors", RATE_UNIT, "clients", "Operations that failed or timed out."),
+  "decode-errors": define("Rejected", RATE_UNIT, "replicas", "Unreadable records.", "records-read"),
+  "records-defaulted": define(
+    "Defaulted",
+    RATE_UNIT,
+    "replicas",
+    "Records that lack a field.",
+    "records-read",
+  ),
+  "records-misread": define("Misread", RATE_UNIT, "replicas", "Records read wrongly.", "records-read"),
   retries: define("Retries", RATE_UNIT, "replicas", "Incoming requests that are retries.", "arrived-retries"),
   throughput: define(
     "Throughput",

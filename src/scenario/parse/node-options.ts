@@ -46,17 +46,19 @@ function checkOptionsOf(
         });
     const parsed = entry.options.safeParse({ ...common, ...own });
     if (parsed.success) {
+      const { linked } = options as { readonly linked?: Linked };
+      const result =
+        linked === undefined
+          ? parsed.data
+          : entry.link!(parsed.data, linked, Object.keys({ ...common, ...own }));
       pushAll(
         problems,
-        [...entry.problems(parsed.data, replicas), ...addedCallProblems(system, parsed.data, systems)].map(
+        [...entry.problems(result, replicas), ...addedCallProblems(system, parsed.data, systems)].map(
           (problem) => optionProblem(problem, path),
         ),
       );
       pushAll(problems, checkSameCallees(entry, options, parsed.data, path));
-      const { linked } = options as { readonly linked?: Linked };
-      return linked === undefined
-        ? parsed.data
-        : entry.link!(parsed.data, linked, Object.keys({ ...common, ...own }));
+      return result;
     }
     const merged = { cluster: { program, options: { ...common, ...own } } };
     problems.push(

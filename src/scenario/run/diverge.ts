@@ -80,9 +80,20 @@ function hashInputs({ scenario }: SeededScenario): string {
       ]),
     ),
   ]);
-  const { lightcone, cluster, services, network, workload, clients } = document;
+  const { lightcone, cluster, services, schemas, network, workload, clients } = document;
   const run = withoutKeys(document.run, ["until"]);
-  return hashValue([lightcone, cluster, services, network, workload, clients, run, checks, measured]);
+  return hashValue([
+    lightcone,
+    cluster,
+    services,
+    schemas,
+    network,
+    workload,
+    clients,
+    run,
+    checks,
+    measured,
+  ]);
 }
 
 /**

@@ -43,6 +43,7 @@ const MODEL_SECTIONS = new Set([
   "title",
   "cluster",
   "services",
+  "schemas",
   "network",
   "workload",
   "clients",

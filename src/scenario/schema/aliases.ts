@@ -129,6 +129,11 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   fall: ["unhealthyThreshold"],
   rise: ["healthyThreshold"],
   leastconn: ["least-connections"],
+  // Terms for schemas.
+  reads: ["readerSchema"],
+  writes: ["writerSchema"],
+  schema: ["schemas", "writerSchema"],
+  tag: ["number"],
   // Terms for studies and prices.
   stimulus: ["faults"],
   options: ["candidates"],

@@ -7,6 +7,7 @@ export const ERROR_DESCRIPTIONS: Readonly<Record<ErrorCode, string>> = {
   throttled: "The caller exceeded the server's rate limit (HTTP 429).",
   "deadline-exceeded": "The propagated deadline passed (HTTP 504).",
   internal: "The request failed at random, according to `errorRate` (HTTP 500).",
+  "decode-error": "A service could not read a record with its `readerSchema` (HTTP 500).",
   "pool-timeout": "No pooled connection became available within `acquireTimeout`.",
   "lock-timeout": "A lock could not be acquired within `acquireTimeout`.",
   conflict: "A concurrent request changed the value that an `update` had read (HTTP 409).",

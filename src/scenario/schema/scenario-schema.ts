@@ -20,7 +20,7 @@ import { loadedWorkloads } from "../compile/workload.ts";
 import { CONTROLLER_PROGRAM, RULE_PROGRAM, type ruleSchema } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { drift, faultSchemasFor, nemesisSchema } from "./fault-schema.ts";
-import { programs, serviceSupport, storageSupport } from "../programs.ts";
+import { programs, schemaSupport, serviceSupport, storageSupport } from "../programs.ts";
 import { DEFAULT_PROGRAM, ROUTER_PROGRAM } from "../../services/index.ts";
 
 /** The maximum number of replicas, and of client nodes. Both together must fit the kernel's 16-bit node IDs. */
@@ -659,6 +659,9 @@ const sectionsFor = (known: Registries) => ({
     .describe(
       "Named systems, each with its own nodes and program, as an alternative to `cluster`. Nodes are named after their system, such as store1 to storeN. In faults and links, `store` selects all of them and `store.leader` selects the leader.",
     ),
+  schemas: onceLoaded(schemaSupport?.schemasSchema)
+    .optional()
+    .describe("Record types and their versions, by name. See [Schemas](schemas.md)."),
   network: network.prefault({}).describe("Behavior of the links between nodes in the absence of faults."),
   workload: z
     .discriminatedUnion("kind", known.workloads.map(({ schema }) => schema) as unknown as [WorkloadForm])

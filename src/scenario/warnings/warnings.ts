@@ -17,7 +17,7 @@ import { systemsSelectedBy } from "../parse/parsed-sections.ts";
 import { cyclesOf } from "../topology/cycles.ts";
 import { EndpointGraph } from "../topology/endpoints.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
-import { programs } from "../programs.ts";
+import { programs, schemaSupport } from "../programs.ts";
 import { allFaultsOf } from "../compile/fault-plan.ts";
 import type { Scenario } from "../scenario.ts";
 import {
@@ -92,6 +92,7 @@ export function warningsOf(
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
     ...costWarnings(topology),
+    ...(schemaSupport?.schemaWarnings(scenario.document) ?? []),
     ...roundedDurations(scenario.written, []),
     ...(isEndless ? [] : missedCycles(scenario)),
   ];

@@ -27,6 +27,7 @@ export function serviceDemand(
   const isAdaptive = typeof maxInFlight === "object";
   context.omit({
     contention,
+    "readerSchema (records that it rejects)": options.readerSchema,
     pauses,
     warmUp,
     coldStart,

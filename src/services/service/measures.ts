@@ -1,6 +1,6 @@
 import type { ServiceOptions } from "./options.ts";
 import { callerBurst, LOOKUP_MEASURES, resolversOf, type Resolver } from "../../rpc/index.ts";
-import type { Measure } from "../../runtime/index.ts";
+import { READ_OUTCOMES, type Measure, type ReadOutcome } from "../../runtime/index.ts";
 import { areaUntil, type Occupancy } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
 import { describeResources } from "./steps/resource-use.ts";
@@ -29,6 +29,13 @@ const lookupCounter = (name: keyof typeof LOOKUP_MEASURES, count: keyof Resolver
       ? 0
       : resolversOf(rpc).reduce((sum, { counts }) => sum + counts[count], 0),
   );
+
+const recordCounter = (description: string, ...outcomes: readonly ReadOutcome[]): Measured => ({
+  ...counter(description, ({ recordsRead }) =>
+    recordsRead === undefined ? 0 : outcomes.reduce((sum, outcome) => sum + recordsRead[outcome], 0),
+  ),
+  canChange: (options) => (options as ServiceOptions).readerSchema !== undefined,
+});
 
 /** The counters and gauges of a service. */
 export const serviceMeasures = {
@@ -202,6 +209,10 @@ export const serviceMeasures = {
     ...counter("requests rejected for lack of the `lease`", ({ lease }) => lease?.rejections ?? 0),
     canChange: hasLease,
   },
+  "records-read": recordCounter("records read with the `readerSchema`, with any outcome", ...READ_OUTCOMES),
+  "records-defaulted": recordCounter("records read with a default in place of a field", "defaulted"),
+  "records-misread": recordCounter("records read with a wrong value and no error", "misread"),
+  "decode-errors": recordCounter("records that the `readerSchema` rejected", "rejected"),
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(serviceMeasures);

@@ -59,6 +59,32 @@ export const serviceMetrics: readonly ProgramMetric[] = [
       "Attempts of `update` steps with `write: cas` that failed because the value had changed since the read.",
   },
   {
+    name: "records-read",
+    kind: "counter",
+    measure: "records-read",
+    description:
+      "Times that services read a record with their `readerSchema`, with any outcome. Retries and redeliveries count again.",
+  },
+  {
+    name: "records-defaulted",
+    kind: "counter",
+    measure: "records-defaulted",
+    description:
+      "Those `records-read` in which a field was missing or unusable, so that the reader used a default.",
+  },
+  {
+    name: "records-misread",
+    kind: "counter",
+    measure: "records-misread",
+    description: "Those `records-read` in which a field got a wrong value without an error.",
+  },
+  {
+    name: "decode-errors",
+    kind: "counter",
+    measure: "decode-errors",
+    description: "Those `records-read` that the reader rejected. Each fails its step with `decode-error`.",
+  },
+  {
     name: "local-cache-hits",
     kind: "counter",
     measure: "local-hits",

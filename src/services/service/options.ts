@@ -36,6 +36,7 @@ import { callList, type CallStep } from "./call-list.ts";
 import { servingLeaseSchema, type ServingLeaseConfig } from "../serving-lease.ts";
 import { memorySchema, type Memory } from "./memory.ts";
 import { periodicSchema, type PeriodicCall } from "./periodic.ts";
+import { schemaNameProblems } from "./records.ts";
 import { shedding, type Shedding } from "./shedding.ts";
 
 /** Queue disciplines. `fair` is round robin across tenants, and `priority` serves 0 first and 9 last. */
@@ -59,6 +60,9 @@ export interface ServiceOptions {
   /** The fraction of keys or tenants for which each feature flag is on. */
   readonly flags?: Readonly<Record<string, number>> | undefined;
   readonly flagStickiness?: "key" | "tenant" | undefined;
+  /** Versions under the scenario's `schemas`, such as `order.v1`. */
+  readonly readerSchema?: string | undefined;
+  readonly writerSchema?: string | undefined;
   readonly pools: Readonly<Record<string, PoolConfig>>;
   readonly locks: Readonly<Record<string, LockConfig>>;
   readonly lease?: ServingLeaseConfig | undefined;
@@ -100,6 +104,8 @@ export interface ServiceOptions {
   readonly warmUp?: { readonly duration: number; readonly initialSpeed: number } | undefined;
 }
 
+const schemaVersion = z.string().meta({ title: "a schema version" });
+
 export const serviceOptions = z.strictObject({
   concurrency: wholeNumber(1, 100_000)
     .prefault(1)
@@ -140,6 +146,16 @@ export const serviceOptions = z.strictObject({
     .optional()
     .describe(
       "Whether a flag has the same value for all requests with one `key`, or from one `tenant`. A client without a `tenant` is its own tenant. Default: key.",
+    ),
+  readerSchema: schemaVersion
+    .optional()
+    .describe(
+      "Version under `schemas`, such as `order.v1`, with which the service reads the records that it receives. See [Schemas](schemas.md). Default: it passes records on without reading them.",
+    ),
+  writerSchema: schemaVersion
+    .optional()
+    .describe(
+      "Version under `schemas` with which the service encodes the values of its writes and messages.",
     ),
   pools: pools
     .default({})
@@ -458,6 +474,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (options.calls.length === 0 && "the service has no `calls`") ||
       (!usage.hasWrites && "no writes arrive") ||
       (!usage.reachesStore && "no call reaches a store, except through a queue or stream"),
+    writerSchema: plan.edges.length === 0 && "the service makes no calls",
     errorRate: options.errorRate === 0 && "it is 0",
     flagStickiness: usedFlags.size === 0 && "no step has a `flag` or an `unlessFlag`",
     ...(Object.fromEntries([...unusedResources, ...unusedFlags]) as Ineffective),
@@ -481,6 +498,7 @@ export function serviceProblems(options: ServiceOptions): readonly OptionProblem
     ...queueProblems(options),
     ...coldStartProblems(options),
     ...periodicProblems(options),
+    ...schemaNameProblems(options),
     ...stepProblems(options),
   ];
 }

@@ -21,6 +21,9 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     locks: true,
     idempotencyTtl: true,
     forwardSession: true,
+    // Whether a request fails depends on the stored records.
+    readerSchema: options.readerSchema === undefined,
+    writerSchema: true,
     lease: options.lease === undefined,
     periodic: options.periodic === undefined,
     queueDiscipline: options.queueDiscipline === "fifo",

@@ -69,6 +69,8 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       endpoints,
       flags: false,
       flagStickiness: false,
+      readerSchema: options.readerSchema !== undefined && NOT_VALIDATED,
+      writerSchema: false,
       pools: false,
       locks: Object.keys(locks).length > 0 && SHARED_STATE,
       lease: options.lease !== undefined && "the rate of renewals depends on the number of replicas",

@@ -441,6 +441,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
         !state.periodicCalls.has(index) && "never called",
       ]),
     ),
+    readerSchema: state.recordsRead === undefined && "no record read",
     memory: state.isOutOfMemory !== true && "never exceeded",
     queueSize: refused === 0 && "no request rejected",
     "maxInFlight.minLimit":

@@ -25,7 +25,7 @@ import {
   type LastRequests,
   type RpcClient,
 } from "../../rpc/index.ts";
-import type { ClientRequest, Context, Durable } from "../../runtime/index.ts";
+import type { ClientRequest, Context, Durable, ReadOutcome } from "../../runtime/index.ts";
 import { createOccupancy, type Occupancy } from "../occupancy.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import { createAdaptiveLimit, type AdaptiveLimit } from "./adaptive-limit.ts";
@@ -153,6 +153,8 @@ export interface ServiceState extends StepCounts {
   hadExpiredStep: boolean;
   /** The request whose step with `crashRate` ends the process. */
   crashedBy?: ClientRequest;
+  /** The number of records by outcome. Undefined until the service has read one. */
+  recordsRead?: Record<ReadOutcome, number>;
   /** Whether the process has exceeded its `memory` limit. */
   isOutOfMemory?: true;
   /** Whether any request has had a nonzero service time. */

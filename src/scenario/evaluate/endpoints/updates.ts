@@ -1,7 +1,7 @@
 /** Compares the stores' final values with the amounts that `update` steps have added. */
 import { formatInstant, pluralize, valuesOf } from "../../../base/index.ts";
 import type { Value } from "../../../history/index.ts";
-import type { Node, Span } from "../../../runtime/index.ts";
+import { payloadOf, type Node, type Span } from "../../../runtime/index.ts";
 import { reachedByEveryWrite } from "../../topology/reachability.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { callsOf, dataReplicasOf, shardLookup, storesData, unshardedNameOf } from "../../topology/stores.ts";
@@ -294,10 +294,10 @@ export function accountsOf(traces: Traces): Account[] {
           const values =
             unflushed
               .get(`${store} ${key}`)
-              ?.map((buffer) => Number(traces.parentOf(buffer)!.request!.value)) ??
+              ?.map((buffer) => Number(payloadOf(traces.parentOf(buffer)!.request!.value))) ??
             copies
               .filter(({ ownsKey }) => ownsKey(key))
-              .map(({ contents }) => Number(contents.get(key) ?? 0));
+              .map(({ contents }) => Number(payloadOf(contents.get(key)) ?? 0));
           return {
             name: `"${key}" in "${store}"`,
             writes: own.map((span) => ({

@@ -1,4 +1,4 @@
-import type { Cluster, Node } from "../../../runtime/index.ts";
+import { payloadOf, type Cluster, type Node } from "../../../runtime/index.ts";
 import { toCanonicalJson, type Operation, type Value } from "../../../history/index.ts";
 import { copiesOf, copiesWith, type Copy } from "../../evaluate/copies.ts";
 import { isUpdate, pendingUpdates } from "../../evaluate/missing-updates.ts";
@@ -169,7 +169,7 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
     pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
   return Array.from(Map.groupBy(updates, ({ key = "" }) => key)).flatMap(([key, group]) => {
     const own = copiesWith(copies, key);
-    const finalValues = own.map(({ contents }) => contents.get(key));
+    const finalValues = own.map(({ contents }) => payloadOf(contents.get(key)));
     // Skip a key whose replicas are all down, because its final value is unknown.
     return own.length === 0
       ? []

@@ -1,7 +1,8 @@
 /** The steps that spend service time, call other systems or update a value. */
 import { deriveKey, originOf, suppressesOn } from "../../../rpc/index.ts";
-import { FENCED_READ, isReadOnly, type Operation } from "../../../runtime/index.ts";
+import { FENCED_READ, isReadOnly, payloadOf, type Operation } from "../../../runtime/index.ts";
 import type { Job } from "../job.ts";
+import { decode, encode } from "../records.ts";
 import { isZero, type StepOf } from "./step.ts";
 import {
   closeSpan,
@@ -40,6 +41,8 @@ export const onWork: Handler<StepOf<"work">> = (execution, task, frame, step, er
     state.crashedBy = jobOf(state, task).request;
     return WAIT;
   }
+  const readsRequest = step.isCommon && error === undefined && state.options.readerSchema !== undefined;
+  if (readsRequest && decode(state, jobOf(state, task).request.value) === undefined) return "decode-error";
   if (error !== undefined || errorRate === 0 || jobOf(state, task).isProbe) return error ?? DONE;
   if (ctx.random() >= errorRate) return DONE;
   state.injectedErrors++;
@@ -62,9 +65,12 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
   const { state, ctx, rpc } = execution;
   const job = jobOf(state, task);
   if (frame.phase++ > 0) {
-    const { type, value, call, response } = task.result!;
+    const { type, call, response } = task.result!;
     if (type === "fail" && !call.isReadOnly) task.effects--;
     if (error !== undefined) return error;
+    // The response to a write repeats the record that was sent.
+    const value = call.isReadOnly ? decode(state, task.result!.value) : payloadOf(task.result!.value);
+    if (value === undefined) return "decode-error";
     task.hasFoundValue = value !== null;
     if (type === "fail") job.hasMismatch = true;
     else if (
@@ -82,7 +88,7 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
     return DONE;
   }
   if (isPastDeadline(execution, task)) return "deadline-exceeded";
-  const operation = operationOf(job, task, step);
+  const operation = withRecord(state, operationOf(job, task, step));
   if (!isReadOnly(operation)) task.effects++;
   const origin = step.relays && state.options.forwardSession ? originOf(job.request) : undefined;
   // Each call has its own session, so that a store does not mistake two calls for one request as duplicates.
@@ -94,6 +100,12 @@ export const onCall: Handler<StepOf<"call">> = (execution, task, frame, step, er
     origin && { ...origin, session: deriveKey(origin.session, step.salt) },
   );
 };
+
+function withRecord(state: Execution["state"], operation: Operation): Operation {
+  return state.options.writerSchema === undefined || operation.f !== "write"
+    ? operation
+    : { ...operation, value: encode(state, operation.value) };
+}
 
 function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
   const { request } = job;
@@ -143,12 +155,15 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
   }
   if (frame.phase === UPDATE.modify) {
     frame.data = task.result!.value;
+    if (decode(execution.state, task.result!.value) === undefined) return "decode-error";
     frame.phase = UPDATE.write;
     if (step.body !== undefined) return step.body;
   }
   if (isPastDeadline(execution, task)) return "deadline-exceeded";
   const before = frame.data as Operation["value"];
-  const after = (typeof before === "number" ? before : 0) + step.amount;
+  const payload = payloadOf(before);
+  const after = (typeof payload === "number" ? payload : 0) + step.amount;
+  const record = encode(execution.state, after);
   const system = execution.rpc.edges[step.edge]!.options.to!;
   frame.phase = UPDATE.written;
   task.effects++;
@@ -161,7 +176,7 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
   });
   return send(
     step.usesCas
-      ? { f: "cas", key, value: [before, after], fence }
-      : { f: "write", key, value: after, fence },
+      ? { f: "cas", key, value: [before, record], fence }
+      : { f: "write", key, value: record, fence },
   );
 };

@@ -16,8 +16,19 @@ export function differingSettings(a: Variant, b: Variant): RowPair[] {
 
 /** Returns the parts of a scenario that determine its run and verdicts. */
 function inputsOf({ text, seed }: Variant): object {
-  const { cluster, services, network, workload, clients, faults = [], nemesis, checks, run } = dataOf(text);
-  const settings = { cluster, services, network, workload, clients, faults, nemesis, checks };
+  const {
+    cluster,
+    services,
+    schemas,
+    network,
+    workload,
+    clients,
+    faults = [],
+    nemesis,
+    checks,
+    run,
+  } = dataOf(text);
+  const settings = { cluster, services, schemas, network, workload, clients, faults, nemesis, checks };
   return { ...settings, run: { ...(run as object), seed } };
 }
 

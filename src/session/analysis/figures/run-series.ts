@@ -104,6 +104,9 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   goodput: (source) => source.rate("ok") ?? source.completionRate(hasValidResponse),
   errors: (source) =>
     source.rate("failed", "unknown") ?? source.completionRate((one) => !hasValidResponse(one)),
+  "decode-errors": (source) => source.rate("decode-errors") ?? NONE,
+  "records-defaulted": (source) => source.rate("records-defaulted") ?? NONE,
+  "records-misread": (source) => source.rate("records-misread") ?? NONE,
   retries: (source) => source.rate("offered-retries") ?? NONE,
   throughput: (source) =>
     source.rate("served") ??

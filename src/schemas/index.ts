@@ -1,0 +1,3 @@
+export { schemasSchema, type Schemas } from "./options.ts";
+export { resolutionsOf } from "./resolve.ts";
+export { schemaProblems } from "./validate.ts";
