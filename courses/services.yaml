@@ -57,3 +57,13 @@ steps:
     because: A migration ends when the old route is removed. That is harder if other people control the clients.
   - lesson: services/cells
     because: Routes can also keep tenants apart, so that one failure reaches only some of them.
+  - lesson: services/readers-first
+    because: Services that are deployed separately run different versions at the same time. They must still read each other's messages.
+  - lesson: services/reused-field-number
+    because: A rejected message is at least visible. An incompatible change can also go unnoticed.
+  - lesson: services/rollback-meets-new-data
+    because: New code must read old data. After a rollback, old code must also read new data.
+  - lesson: services/expand-backfill-contract
+    because: An incompatible change becomes safe as a sequence of compatible ones.
+  - lesson: services/embed-or-reference
+    because: A migration takes several releases, so the shape of the data deserves thought from the start.

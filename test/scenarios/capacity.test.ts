@@ -13,6 +13,7 @@ interface Group {
 
 interface Data {
   readonly services?: object;
+  readonly schemas?: object;
   readonly cluster?: { readonly cpuPerEvent?: string };
   readonly network?: object;
   readonly faults?: readonly { readonly to?: { readonly records?: object } }[];
@@ -45,7 +46,7 @@ function startUs({ from = "0s" }: Group = {}): number {
 }
 
 it.each(scenarios)("%s: the estimate agrees with a run, or states what it omits", (_, data) => {
-  const { services, cluster, network, workload, clients = {} } = data;
+  const { services, schemas, cluster, network, workload, clients = {} } = data;
   const groups = [workload ?? [], Object.values(clients)].flat();
   if (groups.every((group) => !("rate" in group || "thinkTime" in group))) return;
   const steady = Object.entries(clients).filter(([, group]) => "rate" in group || "thinkTime" in group);
@@ -56,7 +57,7 @@ it.each(scenarios)("%s: the estimate agrees with a run, or states what it omits"
   const actions = Object.values(data.controllers ?? {}).map((rule) => ({ at: "1s", ...rule.do }));
   const faults = [...(data.faults ?? []), ...actions].flatMap((one) => (one.to?.records ? { ...one, disabled: true } : []));
   const scenario = open(
-    stringify({ lightcone: 2, title: "T", services, cluster, network, faults, ...load, checks: [], run: { until: "3600s" } }),
+    stringify({ lightcone: 2, title: "T", services, schemas, cluster, network, faults, ...load, checks: [], run: { until: "3600s" } }),
   );
   const estimate = estimateCapacity(scenario);
   // An overloaded resource holds back the load of everything behind it.

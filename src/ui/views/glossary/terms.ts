@@ -533,6 +533,26 @@ export const terms: readonly Term[] = [
     lesson: "services/api-sunset",
   },
   {
+    names: ["backward compatible"],
+    description: "Describes a schema change after which new code can still read old data.",
+    lesson: "services/readers-first",
+  },
+  {
+    names: ["forward compatible"],
+    description: "Describes a schema change after which old code can still read new data.",
+    lesson: "services/readers-first",
+  },
+  {
+    names: ["field number"],
+    description: "The number that identifies a field in a Protobuf message, in place of its name.",
+    lesson: "services/reused-field-number",
+  },
+  {
+    names: ["backfill"],
+    description: "A background job that converts existing records to a new form.",
+    lesson: "services/expand-backfill-contract",
+  },
+  {
     names: ["blast radius"],
     description: "The part of a system, or of its users, that one failure can affect.",
     lesson: "services/cells",
