@@ -3,7 +3,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
-import { open } from "../scenario/open.ts";
+import { evaluate, open } from "../scenario/open.ts";
 import { simulate, textOf, type Setup } from "./scenario.ts";
 
 const QUEUE = "jobs: { program: queue, consumer: shop, prefetch: 4, visibilityTimeout: 5s }";
@@ -74,7 +74,7 @@ describe.each(BROKERS)("a %s whose consumer is a replica set", (_, broker) => {
     for (const network of ["", "\nnetwork: { connections: {} }"]) {
       const run = createRun(open(textOf(publishing(broker, shop, faults)) + network));
       run.advance();
-      const { metrics } = run.result();
+      const { metrics } = evaluate(run);
       expect(metrics).toMatchObject({
         "messages-processed": metrics["requests of jobs"],
         "messages-redelivered": 0,

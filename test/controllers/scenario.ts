@@ -1,6 +1,6 @@
 import { valuesOf } from "../../src/base/index.ts";
 import { createRun } from "../../src/scenario/index.ts";
-import { open } from "../scenario/open.ts";
+import { evaluate, open } from "../scenario/open.ts";
 
 export interface Setup {
   /** The keys of the service `shop`. */
@@ -40,7 +40,7 @@ metrics: ${JSON.stringify(metrics)}`;
 export function simulate(setup: Setup) {
   const run = createRun(open(textOf(setup)));
   run.advance();
-  const { metrics } = run.result();
+  const { metrics } = evaluate(run);
   const notes = (kind: string) =>
     valuesOf(run.cluster.notes)
       .filter((note) => note.kind === kind)

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createScenario, findProducts, findSymptom, PRODUCTS, SYMPTOMS } from "../../src/importers/index.ts";
 import { createRun, parseScenario, warningsOf } from "../../src/scenario/index.ts";
-import { open } from "../scenario/open.ts";
+import { evaluate, open } from "../scenario/open.ts";
 import { isThorough } from "../thorough.ts";
 
 function simulate(text: string): Promise<boolean | undefined> {
@@ -82,7 +82,7 @@ it("lets a pooler follow the failover of the store behind it", async () => {
   const created = await create("patroni,pgbouncer", "unavailability");
   const run = createRun(open(created.ok ? created.value.text : ""));
   while (run.advance() === "running");
-  expect(run.result().recovery?.kind).toBe("recovered");
+  expect(evaluate(run).recovery?.kind).toBe("recovered");
 });
 
 it.each(PRODUCTS)("can simulate errors of $name together with any other product", async (product) => {

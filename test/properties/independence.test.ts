@@ -5,6 +5,7 @@ import { scaledRuns } from "../thorough.ts";
 import { components, parse, servicesOf, systemOf, tryParse } from "./components.ts";
 import { drawScenario, type Generated } from "./draw-scenario.ts";
 import { format, type Data } from "./draw-value.ts";
+import { evaluate } from "../scenario/open.ts";
 
 /** With a constant latency, events at different nodes coincide, and the order of the systems legitimately breaks the tie. */
 const NETWORK = { latency: "0.2ms..9ms" };
@@ -22,7 +23,7 @@ function observe(data: Data, subject?: Generated): Data {
   // Only requests have a price, because an idle system would add replica hours.
   const run = createRun(parse({ ...data, prices: { millionRequests: 1 }, metrics: requested }));
   if (run.advance() === "budget") return { stoppedEarly: true };
-  const { checks, metrics: values } = run.result();
+  const { checks, metrics: values } = evaluate(run);
   const history = valuesOf(run.cluster.history).map(({ timeUs, node, type, f, key, value, error }) =>
     JSON.stringify([timeUs, run.cluster.nameOf(node), type, f, key, value, error]),
   );
@@ -225,7 +226,7 @@ describe("adding an idle store with clients", () => {
         }),
       );
       run.advance();
-      const { metrics: values, summary, verdict } = run.result();
+      const { metrics: values, summary, verdict } = evaluate(run);
       return { values, verdict, title: summary.title };
     };
     const alone = report();

@@ -6,6 +6,7 @@ import { scaledRuns } from "../thorough.ts";
 import { components, parse, stores, systemOf, tryParse } from "./components.ts";
 import { drawScenario, type Generated } from "./draw-scenario.ts";
 import type { Data } from "./draw-value.ts";
+import { evaluate } from "../scenario/open.ts";
 
 /** Intermediaries that take no time, have no limits, and leave timeouts and retries to their callers. */
 const PROXIES: Readonly<Record<string, Data>> = {
@@ -99,7 +100,7 @@ function runToEnd(data: Data): Run {
 
 /** Returns the verdicts. Excludes service invariants, because inserting the proxy may add them. */
 function verdictsOf(run: Run): Data {
-  const checks = run.result().checks.filter(({ name }) => !name.startsWith("service/"));
+  const checks = evaluate(run).checks.filter(({ name }) => !name.startsWith("service/"));
   return Object.fromEntries(checks.map(({ name, verdict }) => [name, verdict]));
 }
 
@@ -159,7 +160,7 @@ function observe(data: Data): Data {
   const history = valuesOf(run.cluster.history).map(({ timeUs, node, type, f, key, value, error }) =>
     JSON.stringify([timeUs, run.cluster.nameOf(node), type, f, key, value, error]),
   );
-  return { history, verdicts: verdictsOf(run), metrics: run.result().metrics };
+  return { history, verdicts: verdictsOf(run), metrics: evaluate(run).metrics };
 }
 
 const chains = Array.from({ length: scaledRuns(60) }, (_, seed) => withFaults(drawChain(seed), 400));
@@ -276,8 +277,8 @@ describe.each(proxies)("inserting a zero-cost $name", ({ proxy }) => {
     const guaranteed = Object.entries(verdictsOf(direct)).filter(([, verdict]) => verdict === "valid");
     expect(Object.keys(verdictsOf(behind))).toEqual(Object.keys(verdictsOf(direct)));
     expect(verdictsOf(behind)).toMatchObject(Object.fromEntries(guaranteed));
-    expect(behind.result().operations.ok).toBeGreaterThan(10);
-    expect(behind.result().operations).toEqual(direct.result().operations);
+    expect(evaluate(behind).operations.ok).toBeGreaterThan(10);
+    expect(evaluate(behind).operations).toEqual(evaluate(direct).operations);
   });
 
   it.each(Object.keys(STALE_READS))("in front of %s keeps the guarantees of session tokens", (store) => {
@@ -285,7 +286,7 @@ describe.each(proxies)("inserting a zero-cost $name", ({ proxy }) => {
     for (const edge of edgesOf(withTokens)) {
       const run = runToEnd(insert(withTokens, edge, proxy));
       expect(verdictsOf(run)).toEqual({ "read-your-writes": "valid", "monotonic-reads": "valid" });
-      expect(run.result().operations.ok).toBeGreaterThan(10);
+      expect(evaluate(run).operations.ok).toBeGreaterThan(10);
     }
     const control = runToEnd(insert(without, edgesOf(without)[0]!, proxy));
     expect(verdictsOf(control)).toMatchObject({ "read-your-writes": "invalid" });

@@ -3,6 +3,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { createRun, untriggeredSettings, warningsOf, withValueAt } from "../../src/scenario/index.ts";
 import { parse } from "./components.ts";
 import type { Data } from "./draw-value.ts";
+import { evaluate } from "../scenario/open.ts";
 
 const POLICY = "clients.p.policy";
 const CACHE = { program: "cache", calls: "w", ttl: "100ms" };
@@ -65,7 +66,7 @@ function run(data: Data) {
   simulation.advance();
   const warnings = warningsOf(scenario);
   return {
-    fingerprint: simulation.result().fingerprint,
+    fingerprint: evaluate(simulation).fingerprint,
     history: JSON.stringify(valuesOf(simulation.cluster.history), (key, value: unknown) =>
       key === "event" ? undefined : value,
     ),

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { allMetrics } from "../../src/scenario/metrics/registry.ts";
 import { metricsOf, runOf, script } from "../services/harness.ts";
+import { evaluate } from "../scenario/open.ts";
 
 /** Metrics and measures of resources and of backend health, which probes do affect. */
 const PHYSICAL =
@@ -49,7 +50,7 @@ it.each(FRONTS.flatMap((front) => BACKS.map((back) => [front, back])))(
     const { columns, taken } = run.cluster.samples;
     const samples = valuesOf(taken);
     const nonzero = [
-      ...Object.entries(run.result().metrics).filter(([, value]) => value !== null && value !== 0),
+      ...Object.entries(evaluate(run).metrics).filter(([, value]) => value !== null && value !== 0),
       ...columns.filter(
         ({ name }, column) => !PHYSICAL.test(name) && samples.some(({ values }) => values[column] !== 0),
       ),

@@ -7,6 +7,7 @@ import { scaledRuns } from "../thorough.ts";
 import { OUTCOMES, withHangGuard } from "./check-run.ts";
 import { components, servicesOf, tryParse } from "./components.ts";
 import { changeable, drawValue, type Data } from "./draw-value.ts";
+import { evaluate } from "../scenario/open.ts";
 
 /** Returns every value of an enum, or up to `count` distinct random values of any other schema. */
 function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {
@@ -39,7 +40,7 @@ function drains(services: Data, client: Data, change: Data): boolean {
     withHangGuard(() => run.advance()),
     context,
   ).toBe("done");
-  const { invoke, inFlight } = run.result().operations;
+  const { invoke, inFlight } = evaluate(run).operations;
   expect([invoke, inFlight], context).toEqual([100, 0]);
   const server = run.cluster.nodes[0]!;
   const measured = measureNode(server, scenario.untilUs);
@@ -50,7 +51,7 @@ function drains(services: Data, client: Data, change: Data): boolean {
   const count = (name: string): number =>
     measured[Object.keys(server.program.metrics!.measures).indexOf(name)] ?? 0;
   if (server.program.forwarding?.isAsync === true)
-    expect(count("finished"), context).toBe(run.result().operations.ok);
+    expect(count("finished"), context).toBe(evaluate(run).operations.ok);
   else if (count("arrived") > 0)
     expect(
       OUTCOMES.reduce((sum, name) => sum + count(name), 0),

@@ -8,6 +8,7 @@ import { checkRun } from "./check-run.ts";
 import { parse, tryParse } from "./components.ts";
 import { drawScenario } from "./draw-scenario.ts";
 import type { Data } from "./draw-value.ts";
+import { evaluate } from "../scenario/open.ts";
 
 const KEYS = 8;
 
@@ -94,7 +95,7 @@ describe.each(["raft", "single-node"])("resharding %s under random faults", (pro
     let moved = 0;
     for (const seed of seeds(scaledRuns(150))) {
       const run = runResharding(seed, program);
-      const { checks, metrics } = run.result();
+      const { checks, metrics } = evaluate(run);
       expect(
         checks.map(({ verdict }) => verdict),
         `seed ${seed}`,

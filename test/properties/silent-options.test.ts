@@ -14,6 +14,7 @@ import { isNeutral } from "../../src/scenario/warnings/ineffective-settings.ts";
 import { workloads } from "../../src/workloads/registry.ts";
 import { components, parse, tryParse } from "./components.ts";
 import type { Data } from "./draw-value.ts";
+import { evaluate } from "../scenario/open.ts";
 
 const SLO_OPTIONS = ["slo", "slo.target", "slo.latency", "priorRate"];
 
@@ -189,7 +190,7 @@ function run(data: Data) {
   ];
   // The fingerprint does not cover the values in messages.
   return {
-    behavior: simulation.result().fingerprint + JSON.stringify(valuesOf(simulation.cluster.history)),
+    behavior: evaluate(simulation).fingerprint + JSON.stringify(valuesOf(simulation.cluster.history)),
     reported,
   };
 }

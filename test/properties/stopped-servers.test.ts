@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
 import { components, parse, servicesOf } from "./components.ts";
+import { evaluate } from "../scenario/open.ts";
 
 const cases = components
   .filter(({ servesClients }) => servesClients)
@@ -29,7 +30,7 @@ it.each(cases)("$name completes no request during a $fault", ({ component, fault
     }),
   );
   run.advance();
-  const [healthy, goodput, served] = Object.values(run.result().metrics);
+  const [healthy, goodput, served] = Object.values(evaluate(run).metrics);
   expect(healthy).toBeGreaterThan(0);
   expect([goodput, served ?? 0]).toEqual([0, 0]);
 });

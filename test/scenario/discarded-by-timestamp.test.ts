@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun } from "../../src/scenario/index.ts";
-import { open, resultOf } from "./open.ts";
+import { evaluate, open, resultOf } from "./open.ts";
 
 function outcome(store: string, first: string, second: string, faults: string) {
   const run = createRun(
@@ -15,7 +15,7 @@ metrics: [discarded-writes]
 run: { until: 20s }`),
   );
   run.advance();
-  const { metrics, whyUnknown } = run.result();
+  const { metrics, whyUnknown } = evaluate(run);
   return metrics["discarded-writes"] ?? whyUnknown?.["discarded-writes"];
 }
 

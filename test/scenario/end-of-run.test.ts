@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun, type RunResult } from "../../src/scenario/index.ts";
-import { open } from "./open.ts";
+import { evaluate, open } from "./open.ts";
 
 function run(text: string, claims: readonly string[] = [], record?: "least"): RunResult {
   const listed = JSON.stringify(claims.map((claim) => ({ description: claim, expect: claim })));
@@ -9,7 +9,7 @@ function run(text: string, claims: readonly string[] = [], record?: "least"): Ru
     record && { record },
   );
   simulation.advance();
-  return simulation.result();
+  return evaluate(simulation);
 }
 
 const verdicts = ({ claims }: RunResult): string[] => claims.map(({ verdict }) => verdict);

@@ -2,6 +2,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import {
   createRun,
   parseScenario,
+  type Run,
   type RunResult,
   type Scenario,
   type SettingText,
@@ -26,5 +27,23 @@ export function open(source: string, set: readonly SettingText[] = [], file = "t
 export function resultOf(scenario: Scenario, seed?: string): RunResult {
   const run = createRun(scenario, seed === undefined ? {} : { seed });
   run.advance();
-  return run.result();
+  return evaluate(run);
+}
+
+/**
+ * Returns the result of a finished run, like `run.result()`, but analyzes its recovery only if the test reads `summary`
+ * or `recovery`. That analysis simulates the run several times, which would dominate the time of most tests.
+ */
+export function evaluate(run: Run): RunResult {
+  const result = run.result({ omitsRecovery: true });
+  let analyzed: RunResult | undefined;
+  return {
+    ...result,
+    get summary() {
+      return (analyzed ??= run.result()).summary;
+    },
+    get recovery() {
+      return (analyzed ??= run.result()).recovery;
+    },
+  } as RunResult;
 }

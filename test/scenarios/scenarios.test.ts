@@ -9,6 +9,7 @@ import { compile, createRun, ENGINE, hasOtherSettings, parseScenario, programs, 
 import { splitLesson } from "../../src/ui/views/lesson/lesson-sections.ts";
 import { compareScenarios, describeTopic } from "../../src/ui/views/scenario-list/entries.ts";
 import { isThorough, sample } from "../thorough.ts";
+import { evaluate } from "../scenario/open.ts";
 
 /** Every file under scenarios/ serves as a gallery entry, documentation, fixture and regression test. */
 const folder = "scenarios";
@@ -62,7 +63,7 @@ it.each([
   const written = claims.map((claim) => ({ description: say, expect: claim.expect }));
   const run = createRun(open(file, [[name, value], ["claims", JSON.stringify(written)]]));
   run.advance();
-  expect(run.result().claims.find((claim) => claim.description === say)?.verdict).toBe("valid");
+  expect(evaluate(run).claims.find((claim) => claim.description === say)?.verdict).toBe("valid");
 });
 
 describe.each(files)("%s", (file) => {
@@ -72,7 +73,7 @@ describe.each(files)("%s", (file) => {
   const whole = lazily(() => {
     const run = createRun(scenario, { trace: repeated.has(file) ? "full" : "off" });
     expect(run.advance()).toBe("done");
-    return { result: run.result(), fingerprint: run.cluster.fingerprint(), events: run.cluster.events };
+    return { result: evaluate(run), fingerprint: run.cluster.fingerprint(), events: run.cluster.events };
   });
 
   fingerprints.set(file, () => whole().fingerprint);
@@ -89,7 +90,7 @@ describe.each(files)("%s", (file) => {
   it.each(isThorough ? [...others] : [...others].slice(0, 1))("holds with %s", (_, set) => {
     const run = createRun(open(file, set));
     expect(run.advance()).toBe("done");
-    const { claims } = run.result();
+    const { claims } = evaluate(run);
     expect(claims.length).toBeGreaterThan(0);
     for (const { verdict, description, found } of claims)
       expect(`${verdict}: ${description} (found: ${found})`).toMatch(/^valid/);
@@ -276,7 +277,7 @@ describe("known-bad variants", () => {
     if (!parsed.ok) throw new Error(parsed.error.map(formatInputError).join("\n"));
     const run = createRun(parsed.value);
     run.advance();
-    expect(run.result().checks.filter((check) => !isKept(check))).toEqual([]);
+    expect(evaluate(run).checks.filter((check) => !isKept(check))).toEqual([]);
   });
 });
 

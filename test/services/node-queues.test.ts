@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createRun, isCensored, parseScenario } from "../../src/scenario/index.ts";
 import { PROGRAM_NAMES } from "../scenario/program-names.ts";
+import { evaluate } from "../scenario/open.ts";
 
 const OPEN_LOOP = "rate: 20/s, arrivals: constant";
 
@@ -18,7 +19,7 @@ metrics: [${metrics}]`,
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
   const started = createRun(scenario.value);
   started.advance();
-  return started.result();
+  return evaluate(started);
 }
 
 /** Settings for the programs that need something other than `nodes: 1`. */

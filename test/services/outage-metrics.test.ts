@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
+import { evaluate } from "../scenario/open.ts";
 
 /** Runs 10 writes per second against `front` for 100 s, and checks each metric to within `tolerance`. */
 function expectMetrics(
@@ -20,7 +21,7 @@ metrics: [${Object.keys(expected).join(", ")}]`;
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
   const run = createRun(scenario.value);
   run.advance();
-  const { metrics } = run.result();
+  const { metrics } = evaluate(run);
   for (const [name, value] of Object.entries(expected))
     expect(Math.abs((metrics[name] ?? NaN) - value), `${name} is ${metrics[name]}`).toBeLessThanOrEqual(
       tolerance,

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
-import { open } from "../../scenario/open.ts";
+import { evaluate, open } from "../../scenario/open.ts";
 import { scaledRuns } from "../../thorough.ts";
 import { contentsOf } from "../store-cluster.ts";
 import { operationsOf, readsOf, scriptOf, type ScriptedTransaction } from "../transaction-scripts.ts";
@@ -127,7 +127,7 @@ it("provides snapshot isolation and converges despite faults, retries and duplic
         checks,
         run: { until: "5s" },
       });
-      expect(run.result().checks.map(({ verdict }) => verdict)).toEqual(["valid", "valid", "valid"]);
+      expect(evaluate(run).checks.map(({ verdict }) => verdict)).toEqual(["valid", "valid", "valid"]);
       const [first, ...others] = contentsOf(run.cluster).values();
       expect(others).toEqual([first, first]);
     }),

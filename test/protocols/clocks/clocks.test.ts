@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import type { ClocksState } from "../../../src/protocols/clocks/clock.ts";
 import { createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";
+import { evaluate } from "../../scenario/open.ts";
 
 const skewed = "{ n2: { offset: 40ms }, n3: { offset: -25ms, drift: 20000ppm } }";
 const steps = "[{ at: 2s, clock-step: n2, by: -300ms }, { at: 3s, clock-drift: n1, by: -100000ppm }]";
@@ -23,7 +24,7 @@ run: { until: 5s }
 }
 
 const verdictOf = (run: Run, invariant: string): string =>
-  run.result().checks.find(({ name }) => name === `clocks/${invariant}`)!.verdict;
+  evaluate(run).checks.find(({ name }) => name === `clocks/${invariant}`)!.verdict;
 
 const sumOf = (run: Run, field: "ordered" | "unordered" | "backwards"): number =>
   run.cluster.nodes.reduce((sum, { state }) => sum + (state as ClocksState)[field], 0);

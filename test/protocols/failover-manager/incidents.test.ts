@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
-import { open } from "../../scenario/open.ts";
+import { evaluate, open } from "../../scenario/open.ts";
 
 /** Returns the agents' promotions, and the availability of the client group `app` in a time window. */
 function replay(body: string, window: string) {
@@ -14,7 +14,7 @@ function replay(body: string, window: string) {
   return {
     promoted: promotions.map(({ text }) => text.replace("promotes ", "")),
     seconds: promotions.map(({ timeUs }) => timeUs / 1e6),
-    availability: run.result().metrics[metric]!,
+    availability: evaluate(run).metrics[metric]!,
   };
 }
 

@@ -5,6 +5,7 @@ import { onPromise } from "../../../src/protocols/multi-paxos/proposer.ts";
 import type { PaxosState } from "../../../src/protocols/multi-paxos/state.ts";
 import { createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";
 import { isThorough } from "../../thorough.ts";
+import { evaluate } from "../../scenario/open.ts";
 
 interface Setup {
   readonly options?: string;
@@ -107,10 +108,10 @@ run: { until: 5s }`;
 
   it("livelocks with dueling proposers, and makes progress with random backoff (§2.4)", () => {
     const livelock = runOf({ options: "{ proposers: any, backoff: 0s }", rest: duel });
-    expect(livelock.result().operations.ok).toBe(0);
+    expect(evaluate(livelock).operations.ok).toBe(0);
     expect(notes(livelock, "prepare")).toBeGreaterThan(100);
     const ended = runOf({ options: '{ proposers: any, backoff: "exponential(50ms)" }', rest: duel });
-    expect(ended.result().operations.ok).toBe(2);
+    expect(evaluate(ended).operations.ok).toBe(2);
     // No operation completed, so there is nothing to check.
     expect(failedChecks(livelock)).toEqual(["linearizable inapplicable"]);
     expect(failedChecks(ended)).toEqual([]);

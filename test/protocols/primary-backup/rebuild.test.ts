@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { runOf } from "../../services/harness.ts";
+import { evaluate } from "../../scenario/open.ts";
 
 const WRITER =
   "writer: { calls: db, rate: 20/s, mix: { write: 1 }, policy: { preset: failover, timeout: 100ms } }";
@@ -24,7 +25,7 @@ function simulate(options: string, faults: string, { others = "", clients = WRIT
     )
     .sort();
   const elections = notes.filter(({ kind }) => kind === "elected");
-  const result = run.result();
+  const result = evaluate(run);
   return { rebuilds, elections, result, metrics: Object.values(result.metrics), cluster: run.cluster };
 }
 

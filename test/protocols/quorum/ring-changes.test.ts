@@ -5,7 +5,7 @@ import { fuzzTargetOf } from "../../../src/experiments/index.ts";
 import { createPlacement, homesOf } from "../../../src/protocols/quorum/placement.ts";
 import type { QuorumState } from "../../../src/protocols/quorum/state.ts";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
-import { open } from "../../scenario/open.ts";
+import { evaluate, open } from "../../scenario/open.ts";
 import { scaledRuns } from "../../thorough.ts";
 import { contentsOf, notesOf, operationsOf, stateOf } from "../store-cluster.ts";
 
@@ -71,7 +71,7 @@ const failures = ({ cluster }: Run): string[] => [
   ...valuesOf(cluster.notes).flatMap(({ fault }) => fault?.missed ?? []),
   ...Array.from(cluster.recorder.commands.values()).flatMap(({ failure }) => failure ?? []),
 ];
-const verdicts = (result: Run): string[] => result.result().checks.map(({ verdict }) => verdict);
+const verdicts = (result: Run): string[] => evaluate(result).checks.map(({ verdict }) => verdict);
 const copyCounts = ({ cluster }: Run): Set<number> => {
   const contents = Array.from(contentsOf(cluster).values());
   return new Set(KEYS.map((key) => contents.filter((values) => key in values).length));
@@ -170,7 +170,7 @@ describe("joins without streaming (Monzo, July 2019)", () => {
     const result = run(setup(3, joins));
     const missing = operationsOf(result.cluster).filter(({ f, output }) => f === "read" && output === null);
     expect(missing.map(({ key }) => key!).sort()).toEqual(keysWithOldReplicas(0).sort());
-    expect(result.result().metrics).toEqual({ "lost-updates": missing.length });
+    expect(evaluate(result).metrics).toEqual({ "lost-updates": missing.length });
   });
 
   it("also hide a key with one old replica from a third of the quorum reads", () => {

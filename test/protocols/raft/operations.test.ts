@@ -5,7 +5,7 @@ import { Fuzzer, fuzzTargetOf, runFuzzJob, TrialRunner } from "../../../src/expe
 import { toOperations } from "../../../src/history/index.ts";
 import { latestConfiguration } from "../../../src/protocols/raft/configuration.ts";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
-import { open, resultOf } from "../../scenario/open.ts";
+import { evaluate, open, resultOf } from "../../scenario/open.ts";
 import { isThorough } from "../../thorough.ts";
 import { MS, notesOf, SECOND, stateOf } from "./raft-cluster.ts";
 
@@ -94,7 +94,7 @@ run: { until: 4s }`;
     );
     expect(stateOf(result.cluster, "n3").machine.store.size).toBe(0);
     expect(stateOf(result.cluster, "n1")).toMatchObject({ role: "leader", currentTerm: 1 });
-    expect(result.result().checks).toMatchObject([{ verdict: "valid", why: "n1, n2 agree on 1 key" }]);
+    expect(evaluate(result).checks).toMatchObject([{ verdict: "valid", why: "n1, n2 agree on 1 key" }]);
   });
 
   it.each([
@@ -224,7 +224,7 @@ metrics: [writes-ok]`;
     expect(new Map(stateOf(cluster, "n3").machine.store)).toEqual(
       new Map(stateOf(cluster, "n1").machine.store),
     );
-    expect(result.result().metrics["discarded-writes"]).toBe(0);
+    expect(evaluate(result).metrics["discarded-writes"]).toBe(0);
   });
 
   it("free the log of a run that records only metrics, without changing the run", () => {
@@ -293,7 +293,7 @@ checks: [linearizable]`;
     "with a timeout of %s, gives a retry after 2 s the verdict %s and empties every session table",
     (timeout, verdict) => {
       const result = run("nodes: 3", `sessionTimeout: ${timeout}`, rest);
-      expect(result.result().checks[0]!.verdict).toBe(verdict);
+      expect(evaluate(result).checks[0]!.verdict).toBe(verdict);
       for (const name of ["n1", "n2", "n3"])
         expect(stateOf(result.cluster, name).machine.sessions.size).toBe(0);
     },

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { retainedLength } from "../../../src/base/index.ts";
 import type { SingleNodeState } from "../../../src/protocols/single-node/single-node.ts";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
-import { open } from "../../scenario/open.ts";
+import { evaluate, open } from "../../scenario/open.ts";
 
 function run(disk: string, record: string): Run {
   const scenario = open(`lightcone: 2
@@ -27,7 +27,7 @@ it.each(["{ fsyncLatency: 1ms }", "{ fsyncLatency: 1ms, flushInterval: 700ms }"]
   (disk) => {
     const full = run(disk, "full");
     const counted = run(disk, "metrics");
-    expect(counted.result().fingerprint).toBe(full.result().fingerprint);
+    expect(evaluate(counted).fingerprint).toBe(evaluate(full).fingerprint);
     const { entries } = logOf(counted);
     expect(entries.length).toBe(logOf(full).entries.length);
     expect(entries.length).toBeGreaterThan(8_192);

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Run } from "../../../src/scenario/index.ts";
 import { runOf } from "./transactional-run.ts";
 import { scaledRuns } from "../../thorough.ts";
+import { evaluate } from "../../scenario/open.ts";
 
 const levels = [
   ...["read-uncommitted", "read-committed", "repeatable-read", "snapshot-isolation", "serializable"].map(
@@ -58,11 +59,11 @@ const more = fc.record({
 
 /** Returns the verdict expected if there is no violation. The check is not applicable if no operation succeeded. */
 function unbroken(run: Run): string {
-  return run.result().operations.ok === 0 ? "inapplicable" : "valid";
+  return evaluate(run).operations.ok === 0 ? "inapplicable" : "valid";
 }
 
 function verdictOf(run: Run, level: string): string {
-  return run.result().checks.find(({ name }) => name === level)!.verdict;
+  return evaluate(run).checks.find(({ name }) => name === level)!.verdict;
 }
 
 describe.each(levels)("%s, %s", (isolation, concurrencyControl) => {

@@ -3,7 +3,7 @@ import seedrandom from "seedrandom";
 import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { isThorough } from "../../thorough.ts";
-import { open } from "../open.ts";
+import { evaluate, open } from "../open.ts";
 
 const STORES = [
   "program: raft, nodes: 3",
@@ -50,7 +50,7 @@ metrics: [updates-undelivered, discarded-writes, lost-updates]`;
 function resultOf(text: string, untilMs: number) {
   const run = createRun(open(`${text}\nrun: { until: ${untilMs}ms }`));
   run.advance();
-  return run.result();
+  return evaluate(run);
 }
 
 it("never retracts a violation or a loss when the run continues", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
-import { open, resultOf } from "../open.ts";
+import { evaluate, open, resultOf } from "../open.ts";
 
 const CHECKS = ["at-least-once", "at-most-once", "ordered-delivery"];
 
@@ -22,7 +22,7 @@ checks: [${CHECKS.join(", ")}]
 `),
   );
   run.advance();
-  return run.result().checks.map(({ verdict, why }) => [verdict, why]);
+  return evaluate(run).checks.map(({ verdict, why }) => [verdict, why]);
 }
 
 const BANK = "bank: { nodes: 1, program: single-node }";
@@ -143,7 +143,7 @@ metrics: [updates-undelivered, discarded-writes, lost-updates]
 run: { until: 20s }`),
   );
   run.advance();
-  return run.result();
+  return evaluate(run);
 }
 
 describe.each([
@@ -357,7 +357,7 @@ metrics: [lost-updates]
 run: { until: 10s }`),
   );
   run.advance();
-  expect(run.result().metrics).toEqual({ "lost-updates": 0 });
+  expect(evaluate(run).metrics).toEqual({ "lost-updates": 0 });
 });
 
 describe("a write that is in flight at the end and repeats a lost value", () => {
@@ -372,7 +372,7 @@ metrics: [updates-undelivered, lost-updates]
 run: { until: 1700ms }`),
     );
     run.advance();
-    return run.result().metrics;
+    return evaluate(run).metrics;
   };
 
   it("does not hide the loss", () => {
@@ -640,7 +640,7 @@ metrics: [lost-updates]
 run: { until: 20s }`),
     );
     run.advance();
-    expect(run.result().metrics).toEqual({ "lost-updates": 1 });
+    expect(evaluate(run).metrics).toEqual({ "lost-updates": 1 });
   });
 
   // The later request arrives at 2.5 s, and the stale one at 3 s.
@@ -740,7 +740,7 @@ metrics: [updates-duplicated]
 run: { until: 20s }`),
   );
   run.advance();
-  expect(run.result().metrics).toEqual({ "updates-duplicated": 1 });
+  expect(evaluate(run).metrics).toEqual({ "updates-duplicated": 1 });
 });
 
 it("does not count the equal deletions of an unconnected system as discarded", () => {
@@ -756,7 +756,7 @@ metrics: [discarded-writes, messages-dropped]
 run: { until: 20s }`),
   );
   run.advance();
-  const { metrics } = run.result();
+  const { metrics } = evaluate(run);
   expect(metrics["messages-dropped"]).toBeGreaterThan(20);
   expect(metrics["discarded-writes"]).toBe(metrics["messages-dropped"]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { isDeepEqual, valuesOf } from "../../../src/base/index.ts";
 import { createRun, warningsOf } from "../../../src/scenario/index.ts";
 import { disturbancesOf } from "../../../src/scenario/metrics/recovery/disturbances.ts";
-import { open, resultOf } from "../open.ts";
+import { evaluate, open, resultOf } from "../open.ts";
 
 const SOURCE = `lightcone: 2
 title: T
@@ -127,7 +127,7 @@ it.each([
     run.advance();
     // The fault shifts the numbers of later events.
     const history = valuesOf(run.cluster.history).map((entry) => ({ ...entry, event: 0 }));
-    return { history, missed: run.result().skippedFaults };
+    return { history, missed: evaluate(run).skippedFaults };
   });
   expect(stepped!.missed).toHaveLength(count);
   expect(isDeepEqual(stepped!.history, plain!.history)).toBe(count === 1);
@@ -254,7 +254,7 @@ metrics: [recovery-time, recovered]`);
   ])("counts a fault that applies after %s ends", (outage, fault) => {
     const applied = createRun(scenario([`at: 10s, ${outage}, for: 10s`, fault]));
     applied.advance();
-    expect(applied.result().skippedFaults).toEqual([]);
+    expect(evaluate(applied).skippedFaults).toEqual([]);
     expect(disturbancesOf(applied.cluster, 60_000_000).at(-1)).toMatchObject({
       fromUs: 15_000_000,
       isLasting: true,

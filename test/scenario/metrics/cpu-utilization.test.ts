@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createRun, warningsOf } from "../../../src/scenario/index.ts";
 import { runOf } from "../../services/harness.ts";
-import { open } from "../open.ts";
+import { evaluate, open } from "../open.ts";
 
 const SERVICE = "concurrency: 100, cores: 2, serviceTime: 10ms";
 
@@ -117,5 +117,5 @@ it("explains that a time span has no value if the run stops before it", () => {
   const text = `lightcone: 2\ntitle: T\nservices: { s: { ${SERVICE}, initiallyDown: [] } }\nclients: { p: { calls: s, rate: 1/s } }\nmetrics: [${name}]\nrun: { until: 10s }`;
   const run = createRun(open(text), { untilUs: 5e6 });
   run.advance();
-  expect(run.result().whyUnknown?.[name]).toBe("the run only reached 5s");
+  expect(evaluate(run).whyUnknown?.[name]).toBe("the run only reached 5s");
 });

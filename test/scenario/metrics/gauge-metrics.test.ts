@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { dispatchNextEvent } from "../../../src/runtime/dispatch.ts";
 import { measureNode, type Node } from "../../../src/runtime/index.ts";
 import { createRun, divergeUs, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
+import { evaluate } from "../open.ts";
 
 function scenarioOf(body: string, metrics: readonly string[], until = "1s"): Scenario {
   const text = `lightcone: 2\ntitle: Levels\n${body}\nrun: { until: ${until} }\nmetrics: ${JSON.stringify(metrics)}`;
@@ -13,7 +14,7 @@ function scenarioOf(body: string, metrics: readonly string[], until = "1s"): Sce
 function resultOf(scenario: Scenario) {
   const run = createRun(scenario);
   run.advance();
-  return run.result();
+  return evaluate(run);
 }
 
 describe("a pause between two samples", () => {
@@ -163,7 +164,7 @@ faults:
     const from = run.cluster.checkpoint();
     for (const one of [run, createRun(scenario, { from })]) {
       one.advance();
-      expect(one.result().metrics).toEqual(expected);
+      expect(evaluate(one).metrics).toEqual(expected);
     }
     expect(run.cluster.fingerprint()).toBe(resultOf(scenarioOf(body, [])).fingerprint);
   });

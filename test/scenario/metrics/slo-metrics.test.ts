@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { metricsOf, runOf, script } from "../../services/harness.ts";
-import { open, resultOf } from "../open.ts";
+import { evaluate, open, resultOf } from "../open.ts";
 
 const FAILING = "calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 1ms }";
 const MONTH_S = 30 * 86_400;
@@ -150,7 +150,7 @@ it.each([
     `faults: [${faults}]\nmetrics: [error-budget]`,
     "6s",
   );
-  expect(run.result().metricNotes).toEqual({ "error-budget": `assumes ${rate}/s from "p" before the run` });
+  expect(evaluate(run).metricNotes).toEqual({ "error-budget": `assumes ${rate}/s from "p" before the run` });
 });
 
 it.each([
@@ -187,7 +187,7 @@ it("has no time to detect if the alert is already firing at the fault", () => {
 claims: [{ description: S, expect: "metric(time-to-detect 1h) > 1s" }]`;
   // 14.4 × 0.01% of an hour is 5.2 s of failures.
   const run = runOf("s: { serviceTime: 5ms }", `p: { ${FAILING}, slo: 99.99% }`, rest, "12s");
-  expect(run.result().claims[0]!.verdict).toBe("unknown");
+  expect(evaluate(run).claims[0]!.verdict).toBe("unknown");
 });
 
 it.each([

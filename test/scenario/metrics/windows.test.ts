@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { LATENCY_COMPONENT } from "../../../src/rpc/index.ts";
 import { createRun, allMetrics } from "../../../src/scenario/index.ts";
 import { scaledRuns } from "../../thorough.ts";
-import { open } from "../open.ts";
+import { evaluate, open } from "../open.ts";
 
 interface Setup {
   readonly services: string;
@@ -25,7 +25,7 @@ run: { until: 4s, record: ${record} }
 metrics: [${names.join(", ")}]`),
   );
   run.advance();
-  return run.result().metrics;
+  return evaluate(run).metrics;
 }
 
 const BACK = "back: { serviceTime: exponential(20ms) }";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
-import { open } from "../open.ts";
+import { evaluate, open } from "../open.ts";
 
 /**
  * Runs a scenario whose first fault, a pause, leaves a backlog of 150 requests. The backlog drains in 3 s at 50 per
@@ -17,7 +17,7 @@ metrics: [${metric}]
 run: { until: 30s }`);
   const run = createRun(scenario, { untilUs: seconds * 1e6 });
   run.advance();
-  return run.result();
+  return evaluate(run);
 }
 
 it.each([

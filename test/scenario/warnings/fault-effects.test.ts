@@ -4,6 +4,7 @@ import { createRun, parseScenario, warningsOf } from "../../../src/scenario/inde
 import { documentJsonSchema } from "../../../src/scenario/schema/json-schema.ts";
 import { programs } from "../../../src/scenario/programs.ts";
 import { PROGRAM_NAMES } from "../program-names.ts";
+import { evaluate } from "../open.ts";
 
 const SPAN = { for: "300ms" };
 const LINK = ["s1", "all"];
@@ -120,7 +121,7 @@ function outcomeOf(scenarioData: object) {
     ]),
     isIdle: run.cluster.nowUs < 613_000,
     warnings: warningsOf(parsed.value).filter((text) => text.startsWith("`faults")),
-    missed: run.result().skippedFaults,
+    missed: evaluate(run).skippedFaults,
   };
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { formatInputError, valuesOf } from "../../../src/base/index.ts";
 import { createRun, estimateCapacity, parseScenario, warningsOf } from "../../../src/scenario/index.ts";
-import { open } from "../../scenario/open.ts";
+import { evaluate, open } from "../../scenario/open.ts";
 
 interface Setup {
   readonly shop?: string;
@@ -30,7 +30,7 @@ metrics: [${metrics.join(", ")}]`;
 function expectMetrics(setup: Setup, expected: Readonly<Record<string, number>>): void {
   const run = createRun(open(textOf(setup, Object.keys(expected))));
   run.advance();
-  expect(run.result().metrics).toMatchObject(expected);
+  expect(evaluate(run).metrics).toMatchObject(expected);
 }
 
 const STANDBY = "standby: { serviceTime: 0 }";

@@ -7,7 +7,7 @@ import {
   balancerOptions,
   resolveBalancerOptions,
 } from "../../../src/services/load-balancer/schema.ts";
-import { open } from "../../scenario/open.ts";
+import { evaluate, open } from "../../scenario/open.ts";
 import { collectResponses, runOf, WITH_CONNECTIONS } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";
 
@@ -97,7 +97,7 @@ describe("haproxy", () => {
       `faults: [{ at: 1s, crash: s1, for: 10s }]\nmetrics: [${[14, 18, 26].map((at) => `requests of s1 from ${at}s to ${at + 1}s`).join(", ")}]\n${WITH_CONNECTIONS}`,
       "30s",
     );
-    const [first, fifth, later] = Object.values(run.result().metrics) as number[];
+    const [first, fifth, later] = Object.values(evaluate(run).metrics) as number[];
     const differences = [first! / 4 - 2.4, fifth! / 4 - 16, later! / 4 - 33.3];
     expect(Math.max(...differences.map(Math.abs))).toBeLessThan(4);
   });
@@ -177,7 +177,7 @@ run: { until: 45s }`),
   });
 
   function expectServed(run: Run, measured: number): void {
-    const [availability] = Object.values(run.result().metrics) as number[];
+    const [availability] = Object.values(evaluate(run).metrics) as number[];
     // Three standard errors of the difference between two samples of this size.
     const tolerance = 3 * Math.sqrt((2 * measured * (100 - measured)) / 1_200);
     expect(Math.abs(100 * availability! - measured), `${availability}`).toBeLessThanOrEqual(tolerance);
@@ -193,7 +193,7 @@ s: { replicas: 3, concurrency: 100, serviceTime: 100ms, nodeOptions: { s3: { rat
       "",
       "10s",
     );
-    const { ok, fail } = run.result().operations;
+    const { ok, fail } = evaluate(run).operations;
     return fail / (ok + fail);
   };
 
@@ -212,7 +212,7 @@ describe("nginx", () => {
       "people: { calls: front, rate: 20/s, policy: { preset: failover, retry: { maxAttempts: 1 } } }",
       `faults: [{ at: 1s, crash: s1 }]\n${WITH_CONNECTIONS}`,
     );
-    const { ok, fail, info } = run.result().operations;
+    const { ok, fail, info } = evaluate(run).operations;
     expect([ok > 1_000, fail, info]).toEqual([true, 0, 0]);
     const ejected = run.cluster.notes.chunks.flat().filter(({ text }) => text === "s1 is ejected");
     const gaps = ejected.slice(1).map(({ timeUs }, index) => (timeUs - ejected[index]!.timeUs) / 1e6);
@@ -237,7 +237,7 @@ describe("nginx", () => {
         `people: { calls: front, count: [c], policy: { preset: failover, timeout: 50s, retry: { maxAttempts: 1 } }, script: [{ at: 1s, client: c, ${operation} }] }`,
         `faults: [{ at: 1500ms, crash: s1 }]\n${WITH_CONNECTIONS}`,
       );
-      const { ok, info, inFlight } = run.result().operations;
+      const { ok, info, inFlight } = evaluate(run).operations;
       expect(inFlight).toBe(0);
       return ok === 1 ? "ok" : info === 1 ? "info" : "fail";
     };
@@ -270,7 +270,7 @@ it("lets a draining node finish its in-flight requests and sends it no more unti
     `${asks}\nmetrics: [requests of s1 from 10s to 20s, requests-served of s1 from 10s to 20s, requests of s1 from 20s to 30s]`,
     "32s",
   );
-  const { metrics, operations } = run.result();
+  const { metrics, operations } = evaluate(run);
   const [during, served, after] = Object.values(metrics) as number[];
   expect(during).toBe(0);
   expect(served).toBeGreaterThan(10);

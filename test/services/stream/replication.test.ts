@@ -6,7 +6,7 @@ import { becomeLeader, onFetch } from "../../../src/services/stream/replication/
 import { chooseLeader } from "../../../src/services/stream/replication/election.ts";
 import { initialMetadata, type PartitionState } from "../../../src/services/stream/replication/metadata.ts";
 import type { BrokerState } from "../../../src/services/stream/replication/replica.ts";
-import { open } from "../../scenario/open.ts";
+import { evaluate, open } from "../../scenario/open.ts";
 import { scaledRuns } from "../../thorough.ts";
 
 const [B1, B2, B3, CONTROLLER] = ["s-broker1", "s-broker2", "s-broker3", "s-controller1"];
@@ -77,7 +77,7 @@ function runOf(setup: Setup): Run {
 }
 
 const verdictOf = (run: Run, check: string): string =>
-  run.result().checks.find(({ name }) => name === check)!.verdict;
+  evaluate(run).checks.find(({ name }) => name === check)!.verdict;
 const notesOf = ({ cluster }: Run, kind: string): string[] =>
   valuesOf(cluster.notes).flatMap((note) => (note.kind === kind ? note.text : []));
 
@@ -257,7 +257,7 @@ describe("a leader that is cut off from the cluster", () => {
     const run = runOf({ replication: { acks: 1 }, faults });
     const lost = writesOf(run, "ok").filter((value) => !logsOf(run, B2)[0]!.includes(value)).length;
     expect(lost).toBeGreaterThan(0);
-    expect(Object.values(run.result().metrics)).toEqual([lost, lost, lost]);
+    expect(Object.values(evaluate(run).metrics)).toEqual([lost, lost, lost]);
     expect(verdictOf(run, "at-least-once")).toBe("invalid");
     expect(verdictOf(run, "stream-broker/leader-completeness")).toBe("valid");
   });
@@ -272,7 +272,7 @@ describe("a partition whose last in-sync replica is down", () => {
   it("stays offline", () => {
     const run = runOf({ faults });
     expect(writesOf(run, "unavailable", 6_000, 7_000)).toHaveLength(10);
-    expect(run.result().metrics["messages-truncated"]).toBe(0);
+    expect(evaluate(run).metrics["messages-truncated"]).toBe(0);
   });
 
   it.each([
@@ -285,7 +285,7 @@ describe("a partition whose last in-sync replica is down", () => {
   ])("loses the 30 messages of 3 s with %s, and a consumer that had read them continues", (_, setup) => {
     const run = runOf(setup);
     expect(writesOf(run, "ok", 6_000, 7_000)).toHaveLength(10);
-    expect(Object.values(run.result().metrics)).toEqual([30, 0, 0]);
+    expect(Object.values(evaluate(run).metrics)).toEqual([30, 0, 0]);
   });
 });
 
@@ -300,7 +300,7 @@ it.each(["crash", "pause"])(
       ],
       metrics: spans.map((span) => `under-replicated-partitions max ${span}`),
     });
-    expect(Object.values(run.result().metrics)).toEqual([0, null, 1, 0]);
+    expect(Object.values(evaluate(run).metrics)).toEqual([0, null, 1, 0]);
   },
 );
 
@@ -390,7 +390,7 @@ describe("under random faults", () => {
     const stored = logsOf(run, B1).flat();
     expect(new Set(stored).size).toBe(stored.length);
     expect(stored).toEqual(expect.arrayContaining(writesOf(run, "ok")));
-    expect(Object.values(run.result().metrics)).toEqual([0, 0, 0]);
+    expect(Object.values(evaluate(run).metrics)).toEqual([0, 0, 0]);
   }
 
   it("a durable stream loses nothing", async () => {
@@ -449,7 +449,7 @@ describe("under random faults", () => {
         expect(verdictOf(run, "stream-broker/log-matching")).toBe("valid");
         expectConverged(run);
         const kept = new Set(logsOf(run, B1).flat());
-        const { metrics } = run.result();
+        const { metrics } = evaluate(run);
         const removed = writesOf(run, "ok").filter((value) => !kept.has(value)).length;
         expect(metrics["messages-truncated"]).toBeGreaterThanOrEqual(removed);
         expect(metrics["updates-undelivered"]).toBeLessThanOrEqual(removed);

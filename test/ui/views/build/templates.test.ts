@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
 import { TEMPLATES } from "../../../../src/ui/views/build/templates.ts";
+import { evaluate } from "../../../scenario/open.ts";
 
 const START = TEMPLATES.find(({ name }) => name === "single-service")!.text;
 
@@ -14,7 +15,7 @@ function comesBack(text: string): number | null | undefined {
   if (!scenario.ok) throw new Error(scenario.error.map(({ problem }) => problem).join("; "));
   const run = createRun(scenario.value);
   while (run.advance() === "running");
-  return run.result().metrics["recovered"];
+  return evaluate(run).metrics["recovered"];
 }
 
 it("recovers from a temporary overload only with a retry policy such as aws-sdk", () => {
@@ -30,6 +31,6 @@ it.each(TEMPLATES)("the $name template is healthy until the user breaks it", ({ 
   if (!scenario.ok) throw new Error(scenario.error.map(({ problem }) => problem).join("; "));
   const run = createRun(scenario.value);
   while (run.advance() === "running");
-  const { metrics } = run.result();
+  const { metrics } = evaluate(run);
   expect(metrics["operations-ok"]).toBeGreaterThan(4 * metrics["operations-fail"]!);
 });
