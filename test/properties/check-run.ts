@@ -57,7 +57,7 @@ export function checkRun(data: Generated): Findings {
       const failures = [
         ...(stoppedEarly && run.cluster.nowUs === halfwayUs ? ["hang: virtual time is not advancing"] : []),
         ...falseViolations(data, run, result),
-        ...metricsOutOfRange(scenario, result),
+        ...metricsOutOfRange(run, scenario, result),
         ...measuresOutOfRange(run.cluster),
       ];
       return { failures, stoppedEarly };
@@ -132,11 +132,18 @@ function falseViolations(
 /** Metrics that can be negative. An error budget can be overspent. */
 const SIGNED = ["error-budget"];
 
-function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations }: RunResult): string[] {
+/** Durations that are summed over the nodes. */
+const SUMMED = ["write-stall-time"];
+
+function metricsOutOfRange(
+  { cluster }: Run,
+  { untilUs }: Scenario,
+  { metrics: values, operations }: RunResult,
+): string[] {
   const failures = allMetrics().flatMap(({ name, unit, isFraction }) => {
     const value = values[name] ?? 0;
-    const max =
-      isFraction === true || unit === "1 or 0" ? 1 : unit === "ms" ? untilUs / 1_000 : Number.MAX_VALUE;
+    const maxMs = (untilUs / 1_000) * (SUMMED.includes(name) ? cluster.nodes.length : 1);
+    const max = isFraction === true || unit === "1 or 0" ? 1 : unit === "ms" ? maxMs : Number.MAX_VALUE;
     return (value >= 0 || SIGNED.includes(name)) && value <= max + 1e-9
       ? []
       : [`out of range: ${name}: ${value}`];

@@ -15,11 +15,13 @@ const batches = Array.from({ length: Math.ceil(RUNS / BATCH) }, (_, index) => [
 ]);
 
 it("generates services with and without space in their queue", () => {
-  const sizes = Array.from({ length: 300 }, (_, seed) => Object.values(drawScenario(seed).services))
-    .flat()
-    .flatMap(({ program, queueSize }) => (program === "service" && queueSize !== undefined ? queueSize : []));
+  const sizes = new Set<unknown>();
+  const hasSpace = (): boolean => sizes.values().some((size) => Number(size) > 0);
+  for (let seed = 0; seed < BATCH && !(sizes.has(0) && hasSpace()); seed++)
+    for (const { program, queueSize } of Object.values(drawScenario(seed).services))
+      if (program === "service") sizes.add(queueSize);
   expect(sizes).toContain(0);
-  expect(sizes).toContain(1);
+  expect(hasSpace()).toBe(true);
 });
 
 it.each(batches)(

@@ -49,7 +49,9 @@ const defaults = components.map((component) => {
   const [call] =
     component.servesClients || component.calling === undefined
       ? []
-      : component.calls(component.options.parse({}));
+      : component.calls(
+          component.options.parse(component.options.safeParse({}).success ? {} : component.calling("s1")),
+        );
   const isMonitor = call !== undefined;
   const accepts = call?.accepts;
   const data: Generated = {
@@ -77,6 +79,12 @@ const defaults = components.map((component) => {
   };
   const special: Readonly<Record<string, Partial<Generated>>> = {
     registry: discovered,
+    backup: {
+      services: {
+        s0: { program: "backup", nodes: 1, options: { source: "s1", archiveInterval: "100ms" } },
+        s1: { program: "single-node", nodes: 1 },
+      },
+    },
     sentinel: { services: { ...data.services, s1: { program: "redis" } } },
     "failover-manager": managed,
   };
@@ -239,7 +247,10 @@ it("an idle system with clients changes neither the verdict nor the loss counts 
   const report = (data: Data) => {
     const run = createRun(parse({ ...data, metrics: counts }));
     if (run.advance() === "budget") return undefined;
-    return { ...run.result(), hasUpdates: valuesOf(run.cluster.history).some(({ f }) => f !== "read") };
+    return {
+      ...run.result({ omitsRecovery: true }),
+      hasUpdates: valuesOf(run.cluster.history).some(({ f }) => f !== "read"),
+    };
   };
   for (const [index, data] of generated.entries()) {
     const alone = report(data);

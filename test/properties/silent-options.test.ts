@@ -27,6 +27,8 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   service: ["concurrency"],
   stream: ["retention"],
   queue: ["delivery"],
+  // This changes only what a restore can use, and the time to erase a record.
+  backup: ["retention"],
   // These change the timestamps in every message, but no decision.
   clocks: ["clock"],
   quorum: ["versions"],
@@ -80,6 +82,12 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
       ],
     ]),
   ),
+  backup: [
+    scenarioOf({ program: "single-node", nodes: 2 }, CLIENTS, {
+      m: { program: "backup", nodes: 1, options: { source: "s", fullInterval: "260ms" } },
+    }),
+    ["services", "m", "options"],
+  ],
   sentinel: [
     scenarioOf({ program: "redis" }, CLIENTS, { m: { program: "sentinel", options: { monitor: "s" } } }),
     ["services", "m", "options"],

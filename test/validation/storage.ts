@@ -126,6 +126,7 @@ const rows: readonly Row[] = [
     1_000,
     {
       metric: "leaf-fill",
+      // oxlint-disable-next-line approx-constant -- Yao's fill factor is close to 1 / √2 by coincidence.
       expected: 0.707,
       within: "1%",
     },

@@ -128,7 +128,8 @@ export const entry = createProgramEntry({
 });
 
 function start(options: BackupOptions, saved: Repository | undefined, ctx: Context): BackupState {
-  for (const timer of ["backup", "archive"]) schedule(options, timer, 0, ctx);
+  schedule(options, "backup", 0, ctx);
+  schedule(options, "archive", 1, ctx);
   const source = ctx.resolve(options.source)[0]!;
   const repository = saved ?? { backups: [], segments: [], source, epoch: 0, archived: 0, restores: 0 };
   return { options, stored: new PersistentMap([[CELL, repository]]), pending: undefined, observed: {} };
@@ -203,7 +204,7 @@ function onSegment(state: BackupState, { log }: Segment, ctx: Context): void {
 function corruptLatest(state: BackupState, ctx: Context): string | undefined {
   const { backups } = repositoryOf(state);
   if (backups.length === 0) return "there is no backup";
-  save(state, { backups: backups.with(-1, { ...backups.at(-1)!, isCorrupt: true }) }, ctx);
+  save(state, { backups: backups.with(backups.length - 1, { ...backups.at(-1)!, isCorrupt: true }) }, ctx);
   return undefined;
 }
 

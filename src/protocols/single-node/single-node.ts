@@ -376,8 +376,8 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
       ctx,
     );
   } else {
-    const entry = { epoch: state.isArchived ? termOf(state) : 0, command: request, client: from };
-    append(state.log, state.isArchived ? { ...entry, timeUs: ctx.monotonicTime() } : entry, ctx);
+    const logged = { epoch: state.isArchived ? termOf(state) : 0, command: request, client: from };
+    append(state.log, state.isArchived ? { ...logged, timeUs: ctx.monotonicTime() } : logged, ctx);
     flush(state.log, ctx);
   }
 }

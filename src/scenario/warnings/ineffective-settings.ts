@@ -620,7 +620,7 @@ function whyNoDeadline(policy: CallPolicy): string | false {
 
 function clientSettingFindings(
   group: ClientGroup,
-  { rate, thinkTime, from, until = Infinity, keys, session }: WorkloadSettings,
+  { rate, thinkTime, from, until = Infinity, keys, mix, session }: WorkloadSettings,
   topology: Topology,
 ): Ineffective {
   const forAllCallees = (why: (callee: System) => string | false): string | false => {
@@ -641,6 +641,7 @@ function clientSettingFindings(
     arrivals: rate === undefined && "it requires `rate`",
     keyDistribution:
       isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
+    scan: isScripted || (!mix?.["scan"] && "it requires `mix.scan`"),
     target: isSingleNode,
     readTarget: isSingleNode || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
     session: session === "token" && forAllCallees((callee) => whyNoTokens(callee, topology)),
