@@ -1,7 +1,7 @@
 /**
  * Whether the full test suite is running. `npm run test:all` runs the same tests as `npm test` at a larger scale:
  * thousands of random cases instead of hundreds, entire galleries instead of samples, and published results to tighter
- * tolerances. Both suites cover every class of bug.
+ * tolerances. It also runs the regression tests that take several seconds each, which use `it.runIf(isThorough)`.
  */
 export const isThorough = process.env["THOROUGH"] === "1";
 

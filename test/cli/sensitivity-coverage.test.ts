@@ -60,7 +60,7 @@ metrics: [latency mean]
   };
 }
 
-it(
+it.runIf(isThorough)(
   "covers the known variance shares of generated scenarios, and rarely reports the inert setting",
   { timeout: 3_600_000 },
   async () => {

@@ -16,6 +16,7 @@ import {
 } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 import { simulate, textOf, type Setup } from "./scenario.ts";
+import { isThorough } from "../thorough.ts";
 
 /** Each replica serves 2 requests per second. */
 const SHOP = "replicas: 2, concurrency: 1, serviceTime: 500ms";
@@ -583,7 +584,7 @@ describe("experiments on a replica set", () => {
     expect(kindsFor(2, fuzzTargetOf(scenarioOf("startupTime: 1s")).replicaSets)).toEqual(kindsFor(2));
   });
 
-  it("ends a liveness-probe death spiral with a mitigation", () => {
+  it.runIf(isThorough)("ends a liveness-probe death spiral with a mitigation", () => {
     const file = "scenarios/services/liveness-death-spiral.yaml";
     const runWith = (set: readonly (readonly [string, string])[]) => {
       const parsed = parseScenario(readFileSync(file), file, { set });

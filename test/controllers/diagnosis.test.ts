@@ -5,6 +5,7 @@ import { findScheduledChange } from "../../src/experiments/steady-state/stationa
 import { createRun, untriggeredSettings, warningsOf } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 import { textOf, type Setup } from "./scenario.ts";
+import { isThorough } from "../thorough.ts";
 
 /** Each replica serves 4 requests per second. */
 const SLOTS = "concurrency: 2, serviceTime: 500ms";
@@ -613,7 +614,7 @@ it("measures one size of a service that two rules scale up and down", () => {
   expect(detail).toContain('The size of "shop" oscillates');
 });
 
-it("describes a later, larger outage instead of a brief pause", () => {
+it.runIf(isThorough)("describes a later, larger outage instead of a brief pause", () => {
   const { headline, detail } = diagnose(
     {
       shop: "replicas: 4, concurrency: 2, serviceTime: 100ms, startupTime: 30s, versions: { v2: {} }",

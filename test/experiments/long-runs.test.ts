@@ -14,6 +14,7 @@ import {
   type OptimizeResult,
   type Experiment,
 } from "../../src/experiments/index.ts";
+import { isThorough } from "../thorough.ts";
 
 function runSearch(search: Experiment, text: string, condition: string): void {
   const source = { file: "s.yaml", text, set: conditionSettings(parseSearchCondition(condition)) };
@@ -95,13 +96,16 @@ describe("threshold", () => {
     expect([untilUs, contradictions[0]!.contradiction]).toEqual([2e6, "fails-later"]);
   });
 
-  it("states that runs were extended, and rejects a safe value whose backlog grows slowly", () => {
-    // The capacity is 50/s. Within 2 s, the latency would reach 1 s only at 75/s; within 20 s, at 52.5/s.
-    const result = boundary(scenario("s: { serviceTime: 20ms }"), "metric(latency max) < 1s");
-    expect(formatScope(result)).toBe(" for runs of 2s (extended to as much as 16s if not yet settled)");
-    expect(result.safe!.value).toBeLessThanOrEqual(50.1);
-    expect(result.safe!.value).toBeGreaterThan(45);
-  });
+  it.runIf(isThorough)(
+    "states that runs were extended, and rejects a safe value whose backlog grows slowly",
+    () => {
+      // The capacity is 50/s. Within 2 s, the latency would reach 1 s only at 75/s; within 20 s, at 52.5/s.
+      const result = boundary(scenario("s: { serviceTime: 20ms }"), "metric(latency max) < 1s");
+      expect(formatScope(result)).toBe(" for runs of 2s (extended to as much as 16s if not yet settled)");
+      expect(result.safe!.value).toBeLessThanOrEqual(50.1);
+      expect(result.safe!.value).toBeGreaterThan(45);
+    },
+  );
 
   it("checks the lower end with long runs if the condition holds everywhere", () => {
     // With concurrency 1 the service is overloaded by 1%, and with 2 it is half idle.

@@ -12,6 +12,7 @@ import {
 } from "../../src/experiments/mitigations/jobs.ts";
 import { mitigate, simulate } from "../../src/index.ts";
 import { SHOP } from "../scenario/recovery/shop.ts";
+import { isThorough } from "../thorough.ts";
 
 function planOf(text: string): MitigationPlan {
   const plan = runMitigationJob({ file: "test.yaml", text, set: [] }, { kind: "plan" });
@@ -207,21 +208,24 @@ test("counts dropped messages as undelivered, and does not propose to drop more"
   expect(skipped).toContainEqual({ name: "Bounded queue", reason: "it would drop acknowledged messages" });
 });
 
-test("removes hedging, adds health checks, and limits a rate below one request per second", () => {
-  const plan = planOf(
-    system(
-      "lb: { program: load-balancer, calls: db, policy: { timeout: 60s } }, db: { replicas: 2, concurrency: 1, serviceTime: constant(1s) }",
-      "calls: lb, rate: 4/s, policy: { timeout: 5s, hedging: { delay: 2s } }",
-      "{ at: 2s, crash: db1 }",
-    ),
-  );
-  expect(plan.diagnosis!.detail).toContain("1 of the 2 replicas of db is down or paused.");
-  expect(settingsOf(plan)).toMatchObject({
-    "No hedging": { "clients.u.policy": "{ timeout: 5s }" },
-    "Health checks": { "services.lb.healthCheck": "{ interval: 2500ms, timeout: 2500ms }" },
-    "Rate limit": { "services.db.rateLimit": expect.stringMatching(/^0\.(8[5-9]|9[0-5]?)\/s$/) },
-  });
-});
+test.runIf(isThorough)(
+  "removes hedging, adds health checks, and limits a rate below one request per second",
+  () => {
+    const plan = planOf(
+      system(
+        "lb: { program: load-balancer, calls: db, policy: { timeout: 60s } }, db: { replicas: 2, concurrency: 1, serviceTime: constant(1s) }",
+        "calls: lb, rate: 4/s, policy: { timeout: 5s, hedging: { delay: 2s } }",
+        "{ at: 2s, crash: db1 }",
+      ),
+    );
+    expect(plan.diagnosis!.detail).toContain("1 of the 2 replicas of db is down or paused.");
+    expect(settingsOf(plan)).toMatchObject({
+      "No hedging": { "clients.u.policy": "{ timeout: 5s }" },
+      "Health checks": { "services.lb.healthCheck": "{ interval: 2500ms, timeout: 2500ms }" },
+      "Rate limit": { "services.db.rateLimit": expect.stringMatching(/^0\.(8[5-9]|9[0-5]?)\/s$/) },
+    });
+  },
+);
 
 test("limits the retries of every tier if their load cannot be measured", async () => {
   const text = system(

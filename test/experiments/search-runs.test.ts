@@ -6,6 +6,7 @@ import {
   runJobs,
   type SweepRow,
 } from "../../src/experiments/index.ts";
+import { isThorough } from "../thorough.ts";
 
 /** Runs one job of a search on a service `s` and clients `users`. */
 function evaluate(
@@ -527,7 +528,7 @@ describe.each([
   });
 });
 
-it("does not blame a queue for in-flight requests of clients that do not use it", () => {
+it.runIf(isThorough)("does not blame a queue for in-flight requests of clients that do not use it", () => {
   const services =
     "serviceTime: 1ms }, q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1s }, w: { serviceTime: 1ms";
   const clients = `${STEADY} }, producers: { calls: q, rate: 10/s, mix: { write: 1 }`;

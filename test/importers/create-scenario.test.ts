@@ -78,7 +78,7 @@ it("suggests the nearest product, and rejects two of one tier", () => {
   expect(findProducts(["etcd", "redis"], "--product")).toMatchObject({ ok: false });
 });
 
-it("lets a pooler follow the failover of the store behind it", async () => {
+it.runIf(isThorough)("lets a pooler follow the failover of the store behind it", async () => {
   const created = await create("patroni,pgbouncer", "unavailability");
   const run = createRun(open(created.ok ? created.value.text : ""));
   while (run.advance() === "running");

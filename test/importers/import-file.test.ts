@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { formatInputError, parseDuration } from "../../src/base/index.ts";
 import { importFile, type ImportOptions } from "../../src/importers/index.ts";
 import { createRun, dataOf, parseScenario, valueAtPath } from "../../src/scenario/index.ts";
+import { isThorough } from "../thorough.ts";
 
 const CLUSTER = `# Our cluster.
 lightcone: 2
@@ -318,7 +319,7 @@ run: { until: 10s }`;
     ]);
   });
 
-  it("leaves each node in the state that its last rows describe", async () => {
+  it.runIf(isThorough)("leaves each node in the state that its last rows describe", async () => {
     const targets = {
       db1: ["db1"],
       db2: ["db2"],

@@ -118,7 +118,7 @@ describe.each(["raft", "single-node"])("resharding %s under random faults", (pro
       endpoints: { add: { update: "db", write: "cas", policy: { timeout: "60ms" } } },
     };
     const verdicts = seeds(scaledRuns(150)).map(
-      (seed) => runResharding(seed, program, "none", api).result().checks[0]!.verdict,
+      (seed) => evaluate(runResharding(seed, program, "none", api)).checks[0]!.verdict,
     );
     expect(verdicts).not.toContain("invalid");
     expect(verdicts).toContain("valid");
@@ -129,7 +129,7 @@ it.each(["skip-freeze", "skip-epoch"])(
   "finds a linearizability violation with the bug %s",
   (bug) => {
     const isInvalid = (seed: number): boolean =>
-      runResharding(seed, "raft", bug).result().checks[0]!.verdict === "invalid";
+      evaluate(runResharding(seed, "raft", bug)).checks[0]!.verdict === "invalid";
     expect(seeds(100).some(isInvalid)).toBe(true);
   },
   600_000,

@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { loadPrograms } from "../../src/scenario/index.ts";
 import { createSession } from "../../src/session/index.ts";
 import { reportOf } from "./report-of.ts";
+import { isThorough } from "../thorough.ts";
 
 beforeAll(() => loadPrograms());
 
@@ -187,7 +188,7 @@ run: { until: 2s }`,
       expect(text).toContain("The runs set `warm: true` for cache");
     });
 
-    it("promises no headroom if its initial entries outlast the runs", async () => {
+    it.runIf(isThorough)("promises no headroom if its initial entries outlast the runs", async () => {
       // In the steady state, 20 × 100,000 / (100,000 + 20 × 3,600) = 11.6 requests per second miss, which is an overload.
       const text = await planOf("capacity: 100000, ttl: 1h", "keys: 100000, mix: { read: 1 }");
       expect(text).toMatch(/the limit is unknown|an unknown load of at most/);
@@ -237,7 +238,7 @@ run: { until: 2s }`,
     });
   });
 
-  it("finds the limit of a caller's quota that outlasts the runs", async () => {
+  it.runIf(isThorough)("finds the limit of a caller's quota that outlasts the runs", async () => {
     const text = await textOf(
       "capacity",
       `services:
@@ -249,7 +250,7 @@ run: { until: 10s }`,
     expectToContain(text, /saturates .*?at (\S+) to (\S+) req\/s/, 50);
   });
 
-  it("names a network link that saturates before its service", async () => {
+  it.runIf(isThorough)("names a network link that saturates before its service", async () => {
     const text = await textOf(
       "capacity",
       `services: { s: { concurrency: 4, serviceTime: 10ms, responseSize: 100kB } }
@@ -260,18 +261,21 @@ run: { until: 5s }`,
     expectToContain(text, /the network link of s saturates .*?at (\S+) to (\S+) req\/s/, 49.9);
   });
 
-  it("leaves the first think time out of the rate of closed-loop clients, and brackets their limit", async () => {
-    const text = await textOf(
-      "capacity",
-      `services: { api: { concurrency: 8, serviceTime: 100ms } }
+  it.runIf(isThorough)(
+    "leaves the first think time out of the rate of closed-loop clients, and brackets their limit",
+    async () => {
+      const text = await textOf(
+        "capacity",
+        `services: { api: { concurrency: 8, serviceTime: 100ms } }
 clients: { users: { calls: api, count: 10, thinkTime: 1s, policy: { timeout: 5s } } }
 network: { latency: 0ms }
 run: { until: 10s }`,
-    );
-    // Each client sends 1 / 1.1 requests per second, and has 90% of that when 97.8 clients share 80 per second.
-    expect(text).toMatch(/With 9\.(?:0\d|1) req\/s today/);
-    expectToContain(text, /saturates at (\S+) to (\S+) ×/, 9.78);
-  });
+      );
+      // Each client sends 1 / 1.1 requests per second, and has 90% of that when 97.8 clients share 80 per second.
+      expect(text).toMatch(/With 9\.(?:0\d|1) req\/s today/);
+      expectToContain(text, /saturates at (\S+) to (\S+) ×/, 9.78);
+    },
+  );
 
   it("counts the spare replicas that the scenario starts", async () => {
     const text = await textOf(
@@ -319,7 +323,7 @@ run: { until: 10s }`,
     expect(text).toMatch(/\| 3d \|[^|]+\| May fire \|/);
   });
 
-  it("names the group that the incident affects, if it is not the first one", async () => {
+  it.runIf(isThorough)("names the group that the incident affects, if it is not the first one", async () => {
     const text = await textOf(
       "slo",
       `services: { api: { serviceTime: 1ms, errorRate: 5% }, other: { serviceTime: 1ms } }
@@ -354,20 +358,23 @@ run: { until: ${until} }`;
     expect(text).toContain("in a run of 150 s, not in a month");
   });
 
-  it("fits fewer incidents into a budget of which normal operation uses a part", async () => {
-    const text = await textOf(
-      "slo",
-      outage("150s", "130s")
-        .replace("serviceTime: 1ms", "serviceTime: 1ms, errorRate: 5%")
-        .replace("errorRate: 0%", "errorRate: 5%")
-        .replace("99.9%", "90%"),
-    );
-    // Normal operation leaves half of 3 days, and an outage of 120 s adds 114 s of errors.
-    const [, incidents] = /\| users \|.*% ?[^|]*\| ([\d,]+)[^|%]*\|$/m.exec(text)!;
-    expect(Number(incidents!.replace(",", "")) / ((1.5 * 86_400) / 114)).toBeCloseTo(1, 1);
-  });
+  it.runIf(isThorough)(
+    "fits fewer incidents into a budget of which normal operation uses a part",
+    async () => {
+      const text = await textOf(
+        "slo",
+        outage("150s", "130s")
+          .replace("serviceTime: 1ms", "serviceTime: 1ms, errorRate: 5%")
+          .replace("errorRate: 0%", "errorRate: 5%")
+          .replace("99.9%", "90%"),
+      );
+      // Normal operation leaves half of 3 days, and an outage of 120 s adds 114 s of errors.
+      const [, incidents] = /\| users \|.*% ?[^|]*\| ([\d,]+)[^|%]*\|$/m.exec(text)!;
+      expect(Number(incidents!.replace(",", "")) / ((1.5 * 86_400) / 114)).toBeCloseTo(1, 1);
+    },
+  );
 
-  it("says which alerts also fire without the faults", async () => {
+  it.runIf(isThorough)("says which alerts also fire without the faults", async () => {
     const yaml = outage("150s", "130s")
       .replace("serviceTime: 1ms", "serviceTime: 1ms, errorRate: 1%")
       .replace("errorRate: 0%", "errorRate: 1%")
@@ -456,7 +463,7 @@ describe("normal operation in an SLO report", () => {
     expect(await textOf("slo", yaml)).toMatch(expected);
   });
 
-  it("does not mistake steady errors for an incident that continues", async () => {
+  it.runIf(isThorough)("does not mistake steady errors for an incident that continues", async () => {
     const clients = `${group("users", "rate: 5/s, slo: 99%")}, ${group("batch", "rate: 3/s, slo: 99.9%")}`;
     const crash = (duration: string): Promise<string> =>
       textOf(
@@ -471,7 +478,7 @@ describe("normal operation in an SLO report", () => {
     expect(await crash("50s")).toContain("is not over when the run ends");
   });
 
-  it("includes random failures, unless the runs are too short for them", async () => {
+  it.runIf(isThorough)("includes random failures, unless the runs are too short for them", async () => {
     const failing = (mtbf: string): Promise<string> =>
       textOf(
         "slo",
@@ -556,7 +563,7 @@ clients: { users: { calls: web, rate: 10/s, arrivals: constant, policy: { timeou
 faults: [${faults}]
 run: { until: 16s }`;
 
-  it("does not recommend rejecting requests if a backlog drains without that", async () => {
+  it.runIf(isThorough)("does not recommend rejecting requests if a backlog drains without that", async () => {
     const text = await textOf(
       "runbook",
       `services:
@@ -596,7 +603,7 @@ run: { until: 30s }`,
     expect(crash!.split("### Design changes")[1]).not.toContain("Start the crashed nodes");
   });
 
-  it("treats a change that restores the original settings as a repair", async () => {
+  it.runIf(isThorough)("treats a change that restores the original settings as a repair", async () => {
     const text = await textOf(
       "runbook",
       shop(
@@ -607,7 +614,7 @@ run: { until: 30s }`,
     expect(text).toMatch(/back to normal 3(\.\d+)? s after/);
   });
 
-  it("reports faults that do harm only together", async () => {
+  it.runIf(isThorough)("reports faults that do harm only together", async () => {
     const retrying = shop("{ at: 4s, crash: db1, for: 6s }, { at: 5s, crash: db2, for: 6s }")
       .replace("replicas: 1", "replicas: 2")
       .replace("{ timeout: 500ms }", "{ preset: failover, timeout: 20ms, deadline: 500ms }");
@@ -637,18 +644,21 @@ run: { until: 30s }`,
     expect(text).toMatch(/db1.* \(design: two\)/);
   });
 
-  it("does not call a permanent slowdown recovered if it keeps the SLO missed", async () => {
-    const text = await textOf(
-      "runbook",
-      `services: { api: { concurrency: 100, serviceTime: 200ms } }
+  it.runIf(isThorough)(
+    "does not call a permanent slowdown recovered if it keeps the SLO missed",
+    async () => {
+      const text = await textOf(
+        "runbook",
+        `services: { api: { concurrency: 100, serviceTime: 200ms } }
 clients: { users: { calls: api, rate: 4/s, policy: { timeout: 2s }, slo: { target: 99.9%, latency: 300ms } } }
 faults: [{ at: 5s, slow-node: api, factor: 1.8 }]
 run: { until: 30s }`,
-    );
-    expect(text).toContain("does not recover on its own");
-    expect(text).toContain("keeps missing its SLO");
-    expect(text).not.toMatch(/back to normal|it recovers on its own/);
-  });
+      );
+      expect(text).toContain("does not recover on its own");
+      expect(text).toContain("keeps missing its SLO");
+      expect(text).not.toMatch(/back to normal|it recovers on its own/);
+    },
+  );
 
   it.each(["1%", "3%"])(
     "does not dismiss a permanent error rate of %s that few requests show",
@@ -665,17 +675,20 @@ run: { until: 20s }`,
     },
   );
 
-  it("counts no run as recovered while a permanent error rate exceeds the budget", async () => {
-    const text = await textOf(
-      "runbook",
-      `services: { api: { concurrency: 8, serviceTime: 5ms } }
+  it.runIf(isThorough)(
+    "counts no run as recovered while a permanent error rate exceeds the budget",
+    async () => {
+      const text = await textOf(
+        "runbook",
+        `services: { api: { concurrency: 8, serviceTime: 5ms } }
 clients: { u: { calls: api, rate: 20/s, policy: { timeout: 500ms }, slo: 99.9% } }
 faults: [{ at: 5s, reconfigure: api, to: { errorRate: 2% } }]
 run: { until: 20s }`,
-    );
-    expect(text).toContain("The fault persists");
-    expect(text).not.toMatch(/Runs recovered|degraded until|1 µs/);
-  });
+      );
+      expect(text).toContain("The fault persists");
+      expect(text).not.toMatch(/Runs recovered|degraded until|1 µs/);
+    },
+  );
 
   it.each(["0/s", "1/min"])("does not call a crash harmless at a load of %s", async (rate) => {
     const text = await textOf(
@@ -767,7 +780,7 @@ describe("a run that is too short", () => {
     client("calls: api, rate: 20/s"),
   );
 
-  it("finds the limit of an endpoint that gets 2% of the requests", async () => {
+  it.runIf(isThorough)("finds the limit of an endpoint that gets 2% of the requests", async () => {
     const yaml = small(
       "api: { concurrency: 200, endpoints: { browse: { serviceTime: 2ms }, pay: { call: pay, policy: { rateLimit: { rate: 4/s } } } } }, pay: { concurrency: 10 }",
       "users: { calls: api, rate: 100/s, mix: { browse: 98, pay: 2 }, slo: 95%, policy: { timeout: 2s } }",
@@ -844,17 +857,20 @@ describe("a run that is too short", () => {
     );
   });
 
-  it("does not reject an action whose runs end before the recovery is confirmed", async () => {
-    const yaml = `services: { q: { program: queue, consumer: worker }, worker: { concurrency: 2, serviceTime: 10ms } }
+  it.runIf(isThorough)(
+    "does not reject an action whose runs end before the recovery is confirmed",
+    async () => {
+      const yaml = `services: { q: { program: queue, consumer: worker }, worker: { concurrency: 2, serviceTime: 10ms } }
 clients: { users: { calls: q, rate: 10/s, mix: { write: 1 }, policy: { timeout: 1s } } }
 faults: [{ at: 5s, crash: worker1 }]
 run: { until: 20s }`;
-    expect(await textOf("runbook", yaml)).toMatch(
-      /Inconclusive, because the runs end too soon.*Start the crashed nodes/,
-    );
-  });
+      expect(await textOf("runbook", yaml)).toMatch(
+        /Inconclusive, because the runs end too soon.*Start the crashed nodes/,
+      );
+    },
+  );
 
-  it("does not count a fault that repeats without end as one incident", async () => {
+  it.runIf(isThorough)("does not count a fault that repeats without end as one incident", async () => {
     const yaml = `${small("api: { serviceTime: 5ms }", client("calls: api, rate: 10/s")).replace("until: 2s", "until: 30s")}faults: [{ at: 5s, pause: api, for: 2s, every: 10s }]`;
     expect(await textOf("slo", yaml)).toContain("unknown, because the incident outlasts the run");
   });

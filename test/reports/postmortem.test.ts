@@ -11,6 +11,7 @@ import { readLink } from "../../src/ui/run/link/read-link.ts";
 import { parseRoute } from "../../src/ui/shared/navigation/route.ts";
 import { open } from "../scenario/open.ts";
 import { BASE_URL, reportOf } from "./report-of.ts";
+import { isThorough } from "../thorough.ts";
 
 await loadPrograms();
 
@@ -391,14 +392,17 @@ run: { until: 12s }`);
     expect(section("Not established as factors")).not.toContain("has healthCheck set to");
   });
 
-  it("names the option that a fix changes within a map, and nests no parentheses", async () => {
-    const file = readFileSync("scenarios/outages/github-2018-failover.yaml", "utf8");
-    const { listed, text } = await postmortemOf(file.replace("lightcone: 2\n", ""));
-    expect(listed("Contributing factors")).toContain(
-      '"orchestrator" does not set priority for west (compared with 0, as in "With the fix": No promotion across regions)',
-    );
-    expect(text).not.toMatch(/\([^)\n]*\(/);
-  });
+  it.runIf(isThorough)(
+    "names the option that a fix changes within a map, and nests no parentheses",
+    async () => {
+      const file = readFileSync("scenarios/outages/github-2018-failover.yaml", "utf8");
+      const { listed, text } = await postmortemOf(file.replace("lightcone: 2\n", ""));
+      expect(listed("Contributing factors")).toContain(
+        '"orchestrator" does not set priority for west (compared with 0, as in "With the fix": No promotion across regions)',
+      );
+      expect(text).not.toMatch(/\([^)\n]*\(/);
+    },
+  );
 
   it("removes a group from a timeline that is too long for the value of a setting", () => {
     const faults = Array.from(
@@ -855,9 +859,11 @@ pair:
   });
 });
 
-it("separates a failover that fails with some seeds from a normal one, and from its repair", async () => {
-  // The agent chooses either standby as the synchronous one. Only that one can be promoted, and db2 may not be.
-  const { text, section } = await postmortemOf(`
+it.runIf(isThorough)(
+  "separates a failover that fails with some seeds from a normal one, and from its repair",
+  async () => {
+    // The agent chooses either standby as the synchronous one. Only that one can be promoted, and db2 may not be.
+    const { text, section } = await postmortemOf(`
 services:
   db: { program: primary-backup, nodes: 3, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
   ha:
@@ -873,12 +879,14 @@ faults:
   - { at: 90s, admin: ha2, command: failover }
 run: { until: 110s }
 checks: []`);
-  const [, recurring, seeds] = /recurs with (\d+) of (\d+) other seeds/.exec(text)!.map(Number);
-  expect(recurring).toBeGreaterThan(0);
-  expect(recurring).toBeLessThan(seeds!);
-  expect(section("Trigger")).toContain("crash db1");
-  expect(section("Trigger")).not.toContain("failover");
-}, 120_000);
+    const [, recurring, seeds] = /recurs with (\d+) of (\d+) other seeds/.exec(text)!.map(Number);
+    expect(recurring).toBeGreaterThan(0);
+    expect(recurring).toBeLessThan(seeds!);
+    expect(section("Trigger")).toContain("crash db1");
+    expect(section("Trigger")).not.toContain("failover");
+  },
+  120_000,
+);
 
 describe("timeline entries", () => {
   it("shows the label of a fault and what the fault does", async () => {
@@ -1019,13 +1027,16 @@ run: { until: 90s }`);
     expect(/Trigger:\*\* (.*)/.exec(section("Summary"))![1]).toBe(trigger);
   });
 
-  it("explains the failures by the pooler's hosts, and not by a fault that coincides with them", async () => {
-    const { section } = await withFaults(
-      `{ at: 10s, admin: db2, command: stop-replication }, ${switchover}, ${reload("30s")}`,
-    );
-    expect(section("Mechanism")).toContain("that was not the leader");
-    expect(section("Mechanism")).toContain("do not confirm db2: stop-replication");
-  });
+  it.runIf(isThorough)(
+    "explains the failures by the pooler's hosts, and not by a fault that coincides with them",
+    async () => {
+      const { section } = await withFaults(
+        `{ at: 10s, admin: db2, command: stop-replication }, ${switchover}, ${reload("30s")}`,
+      );
+      expect(section("Mechanism")).toContain("that was not the leader");
+      expect(section("Mechanism")).toContain("do not confirm db2: stop-replication");
+    },
+  );
 });
 
 it("traces an outage that outlasts its fault to a pooler's backoff", async () => {
@@ -1041,7 +1052,7 @@ run: { until: 60s }`);
   expect(section("Summary")).toContain("Best mitigation tried:** Shorter connect backoff");
 });
 
-it("names a purge that discards a backlog in the summary", async () => {
+it.runIf(isThorough)("names a purge that discards a backlog in the summary", async () => {
   const { section } = await postmortemOf(`
 services:
   q: { program: queue, consumer: w, visibilityTimeout: 2s }
@@ -1334,7 +1345,7 @@ run: { until: ${until} }`);
     expect(section("Summary")).toMatch(/Trigger:\*\* .*ha1: switchover/);
   });
 
-  it("has the cause of the shorter split brain", async () => {
+  it.runIf(isThorough)("has the cause of the shorter split brain", async () => {
     const { section } = await managed(
       "{ at: 10s, crash: ha1, for: 200s }, { at: 250s, crash: ha2, for: 35s }",
       "300s",
@@ -1448,7 +1459,7 @@ run: { until: 30s }`);
   expect(section("Summary")).toMatch(/Impact:\*\* 6 slow requests[^]*Trigger:\*\* pause api/);
 });
 
-it("reports the outage of a rare operation", async () => {
+it.runIf(isThorough)("reports the outage of a rare operation", async () => {
   const { section } = await postmortemOf(`
 services:
   api: { concurrency: 50, serviceTime: 1ms, calls: [{ to: r, only: reads }, { to: w, only: writes }], policy: { timeout: 20ms } }
@@ -1471,7 +1482,7 @@ run: { until: 20s }`);
   expect(section("Impact")).toMatch(/From 4\.5 s to 11\.[12] s, 100% of 14 requests of "buyers"/);
 });
 
-it("credits a change that only shortens the end of a long outage", async () => {
+it.runIf(isThorough)("credits a change that only shortens the end of a long outage", async () => {
   // The pooler tries to connect every 15 s from 10 s on, so it notices the repair at 93 s only at 100 s.
   const { section } = await postmortemOf(`
 services:
@@ -1572,20 +1583,23 @@ run: { until: 12s }`);
   expect(section("Summary")).not.toContain("No confirmed cause");
 });
 
-it("explains why closed-loop clients hang if a later fault would also block them, and tries a timeout", async () => {
-  const { section } = await postmortemOf(`
+it.runIf(isThorough)(
+  "explains why closed-loop clients hang if a later fault would also block them, and tries a timeout",
+  async () => {
+    const { section } = await postmortemOf(`
 services: { api: { concurrency: 50, serviceTime: constant(50ms) } }
 clients:
   users: { calls: api, count: 3, thinkTime: 200ms, policy: {} }
   web: { calls: api, rate: 5/s, arrivals: constant, policy: { timeout: 1s } }
 faults: [{ at: 5s, crash: api, for: 2s }, { at: 20s, crash: api, for: 1s }]
 run: { until: 30s }`);
-  expect(section("Summary")).toContain("Trigger:** crash api for 2 s at 5 s");
-  expect(section("Summary")).not.toContain("No confirmed cause");
-  expect(section("Mitigations tried")).toMatch(
-    /Timeouts.*at users \| Reduces the harm: .*no blocked clients/,
-  );
-});
+    expect(section("Summary")).toContain("Trigger:** crash api for 2 s at 5 s");
+    expect(section("Summary")).not.toContain("No confirmed cause");
+    expect(section("Mitigations tried")).toMatch(
+      /Timeouts.*at users \| Reduces the harm: .*no blocked clients/,
+    );
+  },
+);
 
 describe("recorded traffic", () => {
   const scenario = (rates: readonly number[], stepS: number): string => `
@@ -1601,13 +1615,16 @@ run: { until: 70s }`;
   const recoveryS = (timeline: string): number =>
     Number(/([\d.]+) s \| The system is back/.exec(timeline)![1]);
 
-  it("that fluctuates until the end does not hide the recovery, and is not a trigger", async () => {
-    const { section } = await postmortemOf(scenario([8, 11, 9, 12, 8, 11, 9, 12], 10));
-    // About 100 requests wait at 20 s, and the spare capacity is about 9.5 requests per second.
-    expect(section("Summary")).toMatch(/Recovered after 1[01](\.\d+)? s/);
-    expect(section("Summary")).toContain("Trigger:** pause api for 10 s at 10 s.");
-    expect(Math.floor(recoveryS(section("Timeline")))).toBeOneOf([30, 31]);
-  });
+  it.runIf(isThorough)(
+    "that fluctuates until the end does not hide the recovery, and is not a trigger",
+    async () => {
+      const { section } = await postmortemOf(scenario([8, 11, 9, 12, 8, 11, 9, 12], 10));
+      // About 100 requests wait at 20 s, and the spare capacity is about 9.5 requests per second.
+      expect(section("Summary")).toMatch(/Recovered after 1[01](\.\d+)? s/);
+      expect(section("Summary")).toContain("Trigger:** pause api for 10 s at 10 s.");
+      expect(Math.floor(recoveryS(section("Timeline")))).toBeOneOf([30, 31]);
+    },
+  );
 
   it("that changes long after the recovery does not postpone it in the timeline", async () => {
     const { section } = await postmortemOf(scenario([10, 10, 10, 10, 5], 13));
@@ -1653,7 +1670,7 @@ run: { until: 60s }`);
   expect(listed("Contributing factors")).toEqual([expect.stringContaining("synchronous set to strict")]);
 });
 
-it("keeps a harmful change as a trigger if its only benefit is chance", async () => {
+it.runIf(isThorough)("keeps a harmful change as a trigger if its only benefit is chance", async () => {
   const { section } = await postmortemOf(`
 services:
   orders:

@@ -3,6 +3,7 @@ import type { Cluster } from "../../src/runtime/index.ts";
 import { valuesOf } from "../../src/base/index.ts";
 import { createRun, singleRunRecording, type Run, type RunOptions } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
+import { isThorough } from "../thorough.ts";
 
 const fleet = (replicas: number, rest: string, record = "metrics"): string => `lightcone: 2
 title: A fleet
@@ -41,7 +42,7 @@ describe.each(Object.entries(FAULTS))("the samples of a large fleet with %s", (_
   const text = fleet(150, `faults: ${faults}\nmetrics: [recovered]`);
   const names = ["queue-length", "in-flight", "served"];
 
-  test("have the same totals and recovery verdict as samples of each replica", () => {
+  test.runIf(isThorough)("have the same totals and recovery verdict as samples of each replica", () => {
     const [summed, single] = [finish(text), finish(text, {})];
     expect(summed.cluster.spec.summedFleets).toEqual([{ first: 0, count: 150 }]);
     expect(single.cluster.spec.summedFleets).toEqual([]);

@@ -2,6 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { measureNode } from "../../src/runtime/index.ts";
 import { runOf } from "./harness.ts";
+import { evaluate } from "../scenario/open.ts";
 
 const QUEUE = "program: queue, consumer: w";
 const STREAM = "program: stream, durable: true, consumerGroups: { g: { consumer: w } }";
@@ -11,12 +12,9 @@ const TEN = `p: { calls: b, count: [c], script: [${Array.from({ length: 10 }, (_
 /** Runs a broker `b` for 10 s. By default, its consumer takes a minute per message, so it finishes none. */
 function metricsOf(broker: string, fault: string, names: readonly string[], clients = TEN, work = "60s") {
   const more = `faults: [{ ${fault} }]\nmetrics: [${names.map((name) => `"${name}"`).join(", ")}]`;
-  const { metrics } = runOf(
-    `b: { ${broker} }\nw: { concurrency: 1, serviceTime: ${work} }`,
-    clients,
-    more,
-    "10s",
-  ).result();
+  const { metrics } = evaluate(
+    runOf(`b: { ${broker} }\nw: { concurrency: 1, serviceTime: ${work} }`, clients, more, "10s"),
+  );
   return names.map((name) => metrics[name]);
 }
 
@@ -123,7 +121,7 @@ it("keeps counting the outbox of a crashed store", () => {
 
 describe("the summary", () => {
   const resultOf = (services: string, load: string, fault: string) =>
-    runOf(services, `p: { calls: b, rate: 50/s, ${load} }`, `faults: [{ ${fault} }]`, "30s").result();
+    evaluate(runOf(services, `p: { calls: b, rate: 50/s, ${load} }`, `faults: [{ ${fault} }]`, "30s"));
   const writes = "mix: { write: 1 }, arrivals: constant, until: 4s";
 
   it("reports no recovery while messages are stuck on the disk of a crashed stream", () => {

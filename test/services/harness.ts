@@ -1,6 +1,6 @@
 import { valuesOf } from "../../src/base/index.ts";
 import { createRun, type Run } from "../../src/scenario/index.ts";
-import { open } from "../scenario/open.ts";
+import { evaluate, open } from "../scenario/open.ts";
 
 /** Marker for the `more` argument that enables connections, so that peers detect a crash immediately. */
 export const WITH_CONNECTIONS = "# with connections";
@@ -58,7 +58,7 @@ export function metricsOf(
   more = "",
   until?: string,
 ): (number | null)[] {
-  const { metrics } = runOf(services, clients, `${more}\nmetrics: [${names.join(", ")}]`, until).result();
+  const { metrics } = evaluate(runOf(services, clients, `${more}\nmetrics: [${names.join(", ")}]`, until));
   return names.map((name) => metrics[name]!);
 }
 

@@ -5,6 +5,7 @@ import type { RecordedEntry } from "../../src/runtime/index.ts";
 import type { Value } from "../../src/history/index.ts";
 import { createRun, parseScenario, type Run } from "../../src/scenario/index.ts";
 import { scaledRuns } from "../thorough.ts";
+import { evaluate } from "../scenario/open.ts";
 
 function runOf(document: object, seed: string): Run {
   const parsed = parseScenario(
@@ -22,9 +23,7 @@ function historyOf(document: object, seed: string): RecordedEntry[] {
 }
 
 function verdictOf(document: object, seed: string): string | undefined {
-  return runOf(document, seed)
-    .result()
-    .checks.find(({ name }) => name === "linearizable")?.verdict;
+  return evaluate(runOf(document, seed)).checks.find(({ name }) => name === "linearizable")?.verdict;
 }
 
 /**

@@ -14,6 +14,7 @@ import { formatScenario, withAnswer } from "../../../src/importers/index.ts";
 import { createRun, estimateCapacity, warningsOf } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 import { describeSystem, example, imported } from "./recording.ts";
+import { isThorough } from "../../thorough.ts";
 
 const [STEADY, INCIDENT] = [example("shop-steady.jsonl.gz"), example("shop-incident.jsonl.gz")];
 const ATTEMPTS = "services.gateway.policies.stock.retry.maxAttempts";
@@ -91,19 +92,23 @@ it("assumes a measured limit if the user states another number of replicas", asy
   );
 });
 
-it("warns of a load above the threshold, and reports no effect for assumptions that change no run", async () => {
-  const { text } = await imported([STEADY, INCIDENT]);
-  const ranking = new AssumptionRanking();
-  await runExperiment(
-    ranking,
-    createInlineExecutor(assumptionJobs({ file: "s.yaml", text, set: [] }), () => 0),
-  );
-  const { effects, predictions } = ranking.result!;
-  expect(effects.get("clients.users.policy")).toContain("the recovery threshold goes from");
-  expect(effects.get("services.payment.concurrency")).toBe("none");
-  expect(effects.get("services.gateway.policies.payment.retry.maxAttempts")).toBe("none");
-  expect(predictions).toContainEqual(expect.stringMatching(/^The scenario's load of 14\/s is above/));
-}, 300_000);
+it.runIf(isThorough)(
+  "warns of a load above the threshold, and reports no effect for assumptions that change no run",
+  async () => {
+    const { text } = await imported([STEADY, INCIDENT]);
+    const ranking = new AssumptionRanking();
+    await runExperiment(
+      ranking,
+      createInlineExecutor(assumptionJobs({ file: "s.yaml", text, set: [] }), () => 0),
+    );
+    const { effects, predictions } = ranking.result!;
+    expect(effects.get("clients.users.policy")).toContain("the recovery threshold goes from");
+    expect(effects.get("services.payment.concurrency")).toBe("none");
+    expect(effects.get("services.gateway.policies.payment.retry.maxAttempts")).toBe("none");
+    expect(predictions).toContainEqual(expect.stringMatching(/^The scenario's load of 14\/s is above/));
+  },
+  300_000,
+);
 
 it("finds that a slow service without retries recovers up to its capacity", () => {
   const text = `lightcone: 2
@@ -121,26 +126,30 @@ describe("without the incident", async () => {
   const { system, text } = await imported([STEADY]);
   const policy = "services.gateway.policies.stock";
 
-  it("ranks the unknown retries among the assumptions that matter, and repeats them until they are stated", async () => {
-    const ranking = new AssumptionRanking();
-    await runExperiment(
-      ranking,
-      createInlineExecutor(assumptionJobs({ file: "s.yaml", text, set: [] }), () => 0),
-    );
-    const { effects, predictions } = ranking.result!;
-    // With more attempts by both the gateway and the users, the threshold is lower than with either alone.
-    expect(predictions.join()).toMatch(/recovery threshold from about [2-4](?:\.\d)?\/s to/);
-    const setting = [...effects.keys()].find((one) => one.startsWith(policy))!;
-    expect(effects.get(setting)).toMatch(
-      /^the recovery threshold goes from about (?:1[3-9]|2\d)\/s to about [6-9](?:\.\d)?\/s$|to about 10\/s$/,
-    );
-    expect(effects.get("services.catalog.concurrency")).toBe("none");
-    const ranked = formatScenario(system, effects);
-    expect(warningsOf(open(ranked)).join("\n")).toContain(`Assumes that \`${setting}\` is`);
-    expect(
-      warningsOf(open(ranked, [[policy, "{ timeout: 800ms, retry: { maxAttempts: 3 } }"]])).join(),
-    ).not.toContain(policy);
-  }, 300_000);
+  it.runIf(isThorough)(
+    "ranks the unknown retries among the assumptions that matter, and repeats them until they are stated",
+    async () => {
+      const ranking = new AssumptionRanking();
+      await runExperiment(
+        ranking,
+        createInlineExecutor(assumptionJobs({ file: "s.yaml", text, set: [] }), () => 0),
+      );
+      const { effects, predictions } = ranking.result!;
+      // With more attempts by both the gateway and the users, the threshold is lower than with either alone.
+      expect(predictions.join()).toMatch(/recovery threshold from about [2-4](?:\.\d)?\/s to/);
+      const setting = [...effects.keys()].find((one) => one.startsWith(policy))!;
+      expect(effects.get(setting)).toMatch(
+        /^the recovery threshold goes from about (?:1[3-9]|2\d)\/s to about [6-9](?:\.\d)?\/s$|to about 10\/s$/,
+      );
+      expect(effects.get("services.catalog.concurrency")).toBe("none");
+      const ranked = formatScenario(system, effects);
+      expect(warningsOf(open(ranked)).join("\n")).toContain(`Assumes that \`${setting}\` is`);
+      expect(
+        warningsOf(open(ranked, [[policy, "{ timeout: 800ms, retry: { maxAttempts: 3 } }"]])).join(),
+      ).not.toContain(policy);
+    },
+    300_000,
+  );
 
   it("takes the attempts from a manifest or from the user", async () => {
     const stated = describeSystem(withAnswer(system, ATTEMPTS, "3"));

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";
 import { isThorough } from "../../thorough.ts";
+import { evaluate } from "../../scenario/open.ts";
 
 interface Setup {
   readonly options?: string;
@@ -75,7 +76,7 @@ describe("the ABD atomic register (Attiya, Bar-Noy & Dolev 1995)", () => {
 workload: { clients: 1, target: n1, script: [{ at: 100ms, client: c1, write: [x, 1] }] }
 faults: [{ at: 0s, crash: [${["n2", "n3"].slice(0, down).join(", ")}] }]
 run: { until: 5s }`;
-    const outcomes = (down: number): object => runOf({ rest: write(down) }).result().operations;
+    const outcomes = (down: number): object => evaluate(runOf({ rest: write(down) })).operations;
     expect(outcomes(1)).toMatchObject({ ok: 1, info: 0 });
     expect(outcomes(2)).toMatchObject({ ok: 0, info: 1, inFlight: 0 });
   });

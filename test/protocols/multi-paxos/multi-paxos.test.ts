@@ -27,8 +27,7 @@ ${rest}
 }
 
 const failedChecks = (run: Run): string[] =>
-  run
-    .result()
+  evaluate(run)
     .checks.filter(({ verdict }) => verdict !== "valid")
     .map(({ name, verdict }) => `${name} ${verdict}`);
 

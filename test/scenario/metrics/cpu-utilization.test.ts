@@ -8,7 +8,7 @@ const SERVICE = "concurrency: 100, cores: 2, serviceTime: 10ms";
 /** Runs 10 s of requests that arrive every 10 ms and are never retried. */
 function resultOf(service: string, more: string, others = "") {
   const clients = "p: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: {} }";
-  return runOf(`s: { ${service} }${others}`, clients, more, "10s").result();
+  return evaluate(runOf(`s: { ${service} }${others}`, clients, more, "10s"));
 }
 
 function measure(service: string, faults = "", span = "", others = "") {
@@ -56,12 +56,14 @@ it("does not count the time that a request waits for a call", () => {
 });
 
 it("stops counting a canceled request", () => {
-  const { metrics } = runOf(
-    "s: { concurrency: 100, cores: 2, serviceTime: 1s, cancellable: true }",
-    "p: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: { timeout: 4ms, propagateCancellation: true } }",
-    "metrics: [cpu-utilization]",
-    "10s",
-  ).result();
+  const { metrics } = evaluate(
+    runOf(
+      "s: { concurrency: 100, cores: 2, serviceTime: 1s, cancellable: true }",
+      "p: { calls: s, mix: { read: 1 }, rate: 100/s, arrivals: constant, policy: { timeout: 4ms, propagateCancellation: true } }",
+      "metrics: [cpu-utilization]",
+      "10s",
+    ),
+  );
   expect(metrics["cpu-utilization"]).toBeCloseTo(0.2, 2);
 });
 

@@ -177,7 +177,7 @@ it.each([
 it("states the measured rate that the alert used if the outage leaves no healthy period to measure", () => {
   const clients = "p: { calls: s, count: 1, thinkTime: 15ms, slo: 99.99%, policy: { timeout: 85ms } }";
   const rest = "faults: [{ at: 1ms, pause: s, for: 10s }]\nmetrics: [time-to-detect 1h]";
-  const { metricNotes } = runOf("s: { serviceTime: 5ms }", clients, rest, "60s").result();
+  const { metricNotes } = evaluate(runOf("s: { serviceTime: 5ms }", clients, rest, "60s"));
   // One request fails every 100 ms until the alert fires. Later, 50 succeed per second.
   expect(metricNotes?.["time-to-detect 1h"]).toMatch(/^assumes (9\.[89]\d?|10)\/s/);
 });
@@ -289,12 +289,14 @@ it.each(["slow-node: s, factor: 20, for: 15s", "pause: s, for: 15s"])(
   "measures a closed loop only up to %s",
   (fault) => {
     const clients = "p: { calls: s, count: 1, thinkTime: 15ms, policy: { timeout: 20s } }";
-    const { metricNotes } = runOf(
-      "s: { serviceTime: 5ms }",
-      clients,
-      `faults: [{ at: 5s, ${fault} }]\nmetrics: [error-budget]`,
-      "30s",
-    ).result();
+    const { metricNotes } = evaluate(
+      runOf(
+        "s: { serviceTime: 5ms }",
+        clients,
+        `faults: [{ at: 5s, ${fault} }]\nmetrics: [error-budget]`,
+        "30s",
+      ),
+    );
     expect(Number(/assumes ([\d.]+)/.exec(metricNotes!["error-budget"]!)![1])).toBeCloseTo(50, -0.3);
   },
 );
@@ -303,7 +305,7 @@ it("does not mistake failures during a cold start for the first outage", () => {
   const clients = "p: { calls: s, rate: [[0s, 20/s], [3s, 50/s]], policy: { timeout: 50ms } }";
   const rest = "faults: [{ at: 0s, pause: s, for: 1s }]\nmetrics: [error-budget]";
   expect(
-    runOf("s: { serviceTime: 1ms }", clients, rest, "10s").result().metricNotes?.["error-budget"],
+    evaluate(runOf("s: { serviceTime: 1ms }", clients, rest, "10s")).metricNotes?.["error-budget"],
   ).toMatch(/^assumes 50\/s/);
 });
 
@@ -328,7 +330,7 @@ it.each([
   (span, until, rate) => {
     const clients = `p: { calls: s, rate: 100/s, ${span} }\nq: { calls: s, rate: 2/s }\nr: { calls: s, rate: 5/s, until: 2s }`;
     const rest = "faults: [{ at: 20s, crash: s, for: 5s }]\nmetrics: [error-budget]";
-    const { metricNotes } = runOf("s: { serviceTime: 1ms }", clients, rest, until).result();
+    const { metricNotes } = evaluate(runOf("s: { serviceTime: 1ms }", clients, rest, until));
     expect(metricNotes?.["error-budget"]).toContain(`${rate}/s from "p"`);
   },
 );
@@ -336,14 +338,14 @@ it.each([
 it("assumes the rate of a late group that was healthy for over 10 s", () => {
   const clients = "p: { calls: s, rate: 100/s, from: 20s }\nq: { calls: s, rate: 2/s }";
   const rest = "faults: [{ at: 31s, crash: s, for: 5s }]\nmetrics: [error-budget]";
-  const { metricNotes } = runOf("s: { serviceTime: 1ms }", clients, rest, "40s").result();
+  const { metricNotes } = evaluate(runOf("s: { serviceTime: 1ms }", clients, rest, "40s"));
   expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
 });
 
 it("assumes the rate of a late group that was healthy for longer than it had waited", () => {
   const clients = "p: { calls: s, rate: 100/s, from: 3s }\nq: { calls: s, rate: 2/s }";
   const rest = "faults: [{ at: 8s, crash: s, for: 5s }]\nmetrics: [error-budget]";
-  const { metricNotes } = runOf("s: { serviceTime: 1ms }", clients, rest, "20s").result();
+  const { metricNotes } = evaluate(runOf("s: { serviceTime: 1ms }", clients, rest, "20s"));
   expect(metricNotes?.["error-budget"]).toContain('100/s from "p"');
 });
 
@@ -384,12 +386,9 @@ it.each([
 ])("attributes an alert to %s only if it would not fire as early without faults", (_, faults, expected) => {
   const clients = "p: { calls: s, rate: 50/s, priorRate: 0.5/s, policy: { timeout: 25ms } }";
   const rest = `faults: [${faults}]\nmetrics: [time-to-detect 1h]`;
-  const { metrics, whyUnknown } = runOf(
-    "s: { concurrency: 9, serviceTime: exponential(10ms) }",
-    clients,
-    rest,
-    "20s",
-  ).result();
+  const { metrics, whyUnknown } = evaluate(
+    runOf("s: { concurrency: 9, serviceTime: exponential(10ms) }", clients, rest, "20s"),
+  );
   expect(metrics["time-to-detect 1h"]).toEqual(expected);
   expect(whyUnknown?.["time-to-detect 1h"]).toBe(
     expected === null ? "the alert fires without a fault or load change" : undefined,

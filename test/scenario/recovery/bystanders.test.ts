@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
+import { isThorough } from "../../thorough.ts";
 
 function finish(text: string): Run {
   const run = createRun(open(text));
@@ -45,11 +46,15 @@ faults:
 run: { until: 170s }
 `;
 
-  it("is the diagnosis, although the limit rejects bursts of retries", () => {
-    expect(finish(HERD).result({ diagnoses: true }).diagnosis!.headline).toBe(
-      "A restart loop keeps replicas of gateway unavailable",
-    );
-  }, 120_000);
+  it.runIf(isThorough)(
+    "is the diagnosis, although the limit rejects bursts of retries",
+    () => {
+      expect(finish(HERD).result({ diagnoses: true }).diagnosis!.headline).toBe(
+        "A restart loop keeps replicas of gateway unavailable",
+      );
+    },
+    120_000,
+  );
 
   it("is not called normal if the control run is interrupted", () => {
     expect(finish(HERD).result({ shouldStop: () => true }).recovery).toMatchObject({

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun, type Recovery } from "../../../src/scenario/index.ts";
-import { scaledRuns } from "../../thorough.ts";
+import { isThorough, scaledRuns } from "../../thorough.ts";
 import { open } from "../open.ts";
 import { generateGraph } from "./graphs.ts";
 
@@ -70,27 +70,31 @@ it("does not wait for the remaining operations of blocked clients", () => {
   });
 });
 
-it("never improves a verdict because of a harmless earlier fault", { timeout: 600_000 }, () => {
-  const improved = Array.from({ length: scaledRuns(100) }, (_, index) =>
-    generateGraph(`graph-${index}`),
-  ).flatMap((graph) => {
-    const { services, faults, title } = graph as {
-      services: { a: { concurrency: number } };
-      faults: object[];
-      title: string;
-    };
-    const alone = simulate(graph);
-    if (alone.kind === "inconclusive") return [];
-    return [
-      { at: "1us", pause: "a1", for: "1us" },
-      { at: "3s", reconfigure: "a", to: { concurrency: services.a.concurrency } },
-    ].flatMap((earlier) => {
-      const both = simulate({ ...graph, faults: [earlier, ...faults] });
-      const isImproved =
-        both.kind === "recovered" &&
-        (alone.kind !== "recovered" || both.recoveryTimeUs < alone.recoveryTimeUs - RESOLUTION_US);
-      return isImproved ? [JSON.stringify({ title, faults: [earlier, ...faults], alone, both })] : [];
+it.runIf(isThorough)(
+  "never improves a verdict because of a harmless earlier fault",
+  { timeout: 600_000 },
+  () => {
+    const improved = Array.from({ length: scaledRuns(100) }, (_, index) =>
+      generateGraph(`graph-${index}`),
+    ).flatMap((graph) => {
+      const { services, faults, title } = graph as {
+        services: { a: { concurrency: number } };
+        faults: object[];
+        title: string;
+      };
+      const alone = simulate(graph);
+      if (alone.kind === "inconclusive") return [];
+      return [
+        { at: "1us", pause: "a1", for: "1us" },
+        { at: "3s", reconfigure: "a", to: { concurrency: services.a.concurrency } },
+      ].flatMap((earlier) => {
+        const both = simulate({ ...graph, faults: [earlier, ...faults] });
+        const isImproved =
+          both.kind === "recovered" &&
+          (alone.kind !== "recovered" || both.recoveryTimeUs < alone.recoveryTimeUs - RESOLUTION_US);
+        return isImproved ? [JSON.stringify({ title, faults: [earlier, ...faults], alone, both })] : [];
+      });
     });
-  });
-  expect(improved).toEqual([]);
-});
+    expect(improved).toEqual([]);
+  },
+);

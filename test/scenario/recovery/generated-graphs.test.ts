@@ -3,7 +3,7 @@ import { analyzeRecovery } from "../../../src/metrics/index.ts";
 import type { RunResult } from "../../../src/scenario/index.ts";
 import { findSubgraphs } from "../../../src/scenario/metrics/recovery/outages.ts";
 import { recoveryEvidence } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
-import { scaledRuns } from "../../thorough.ts";
+import { isThorough, scaledRuns } from "../../thorough.ts";
 import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
 import { findContradiction, runOf } from "./oracle.ts";
 
@@ -35,7 +35,7 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
     const later = analyzeRecovery(recoveryEvidence(run.cluster, subgraph!, undefined, LONG_SECONDS * 1e6)!);
     return later.kind === "recovered" ? "it recovers later" : undefined;
   }
-  const { metrics } = run.result();
+  const { metrics } = run.result({ omitsRecovery: true });
   const [answeredEarly, queueEarly, answeredLate, queueLate] = names.map((name) => metrics[name] ?? 0);
   if (Math.max(answeredEarly!, answeredLate!) < 0.8) return "the outage continues";
   // After a fault has ended, a much later collapse is a new incident. Under a lasting fault, slow growth belongs to the
@@ -46,7 +46,7 @@ function contradiction(graph: object, kind: "recovered" | "not-recovered"): stri
     : undefined;
 }
 
-it(
+it.runIf(isThorough)(
   "is never contradicted by a run ten times as long, and is rarely inconclusive",
   { timeout: 3_600_000 },
   () => {

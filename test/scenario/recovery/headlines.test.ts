@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
+import { isThorough } from "../../thorough.ts";
 
 function resultOf(body: string) {
   const run = createRun(open(`lightcone: 2\ntitle: T\nchecks: []\n${body}`));
@@ -87,9 +88,11 @@ run: { until: 90s }`);
   });
 });
 
-it("does not end an incident at a random dip in a raised latency", () => {
-  // The lock keeps the latency high from 15 s to 100 s. It dips below its limit at 46.2 s.
-  const { summary, recovery } = resultOf(`
+it.runIf(isThorough)(
+  "does not end an incident at a random dip in a raised latency",
+  () => {
+    // The lock keeps the latency high from 15 s to 100 s. It dips below its limit at 46.2 s.
+    const { summary, recovery } = resultOf(`
 services:
   raft: { program: raft, nodes: 5, disk: { fsyncLatency: 2ms }, options: { electionTimeout: 1s..2s, heartbeatInterval: 100ms, leaderSync: before-send, initialLeader: raft1 } }
   consul:
@@ -111,9 +114,11 @@ faults:
   - { at: 50s, crash: consul, for: 3s }
   - { at: 100s, reconfigure: consul, to: { flags: { streaming: 0% } } }
 run: { until: 140s }`);
-  expect(recovery).toMatchObject({ faultEndUs: 100e6 });
-  expect(summary.title).toMatch(/^Recovered after \d+ ms, ending an outage of 50(\.\d)? s$/);
-}, 60_000);
+    expect(recovery).toMatchObject({ faultEndUs: 100e6 });
+    expect(summary.title).toMatch(/^Recovered after \d+ ms, ending an outage of 50(\.\d)? s$/);
+  },
+  60_000,
+);
 
 it.each([
   ["{ at: 5s, pause: s, for: 3s, label: GC pause }", 'the end of "GC pause"'],
@@ -124,8 +129,10 @@ it.each([
   expect(verdictOf(SERVICE, CLIENTS, faults, 30)).toContain(`counted from 8 s (${origin})`);
 });
 
-it("diagnoses a restart loop during the outage, not the congestion of a caller after it", () => {
-  const { recovery, diagnosis } = resultOf(`
+it.runIf(isThorough)(
+  "diagnoses a restart loop during the outage, not the congestion of a caller after it",
+  () => {
+    const { recovery, diagnosis } = resultOf(`
 services:
   frontend: { replicas: 10, maxReplicas: 14, concurrency: 4, serviceTime: 20ms, startupTime: 15s, memory: { limit: 1250B, base: 100B, perPeer: 100B } }
   cognito: { concurrency: 20, endpoints: { login: [{ serviceTime: 5ms }, { call: frontend, optional: true }] }, policy: { timeout: 2s, retry: { maxAttempts: 3, initialBackoff: 1s } } }
@@ -136,15 +143,17 @@ faults:
   - { at: 20s, scale: frontend, to: 14, label: Capacity added }
   - { at: 90s, scale: frontend, to: 10, label: Capacity removed }
 run: { until: 240s }`);
-  expect(recovery).toMatchObject({ origin: '"Capacity removed"' });
-  expect(diagnosis).toMatchObject({
-    headline: "A restart loop kept replicas of frontend unavailable",
-    path: ["frontend"],
-    fromUs: 55e6,
-    toUs: 89.9e6,
-  });
-  expect(diagnosis!.detail).toContain("Meanwhile, cognito, which depends on frontend, was congested.");
-}, 60_000);
+    expect(recovery).toMatchObject({ origin: '"Capacity removed"' });
+    expect(diagnosis).toMatchObject({
+      headline: "A restart loop kept replicas of frontend unavailable",
+      path: ["frontend"],
+      fromUs: 55e6,
+      toUs: 89.9e6,
+    });
+    expect(diagnosis!.detail).toContain("Meanwhile, cognito, which depends on frontend, was congested.");
+  },
+  60_000,
+);
 
 it("says that the work of a bottleneck grows with the queue in front of it", () => {
   const { diagnosis } = resultOf(`

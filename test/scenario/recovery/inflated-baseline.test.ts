@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { verdictOf } from "./verdict.ts";
+import { isThorough } from "../../thorough.ts";
 
 const SERVICE = "s: { concurrency: 1, serviceTime: 10ms }";
 const PAUSE = "{ at: 10s, pause: s1, for: 2s }";
@@ -47,7 +48,7 @@ it("waits for an earlier backlog that only the latency shows", () => {
   expectDrainTime(verdictOf(store, withBurst("rate: 30/s", 500), PAUSE, 40), 360, 70);
 });
 
-it("waits for the backlog of a cold start after the load drops", () => {
+it.runIf(isThorough)("waits for the backlog of a cold start after the load drops", () => {
   const service = "s: { concurrency: 2, serviceTime: 10ms, coldStart: 3s }";
   // The 1,200 requests from the first 3 s are served after the cold start.
   expectDrainTime(

@@ -3,6 +3,7 @@ import { createRun } from "../../../src/scenario/index.ts";
 import { sampledSystems } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
+import { isThorough } from "../../thorough.ts";
 
 /**
  * The consumer takes `work` plus a 2 ms round trip per message, and the queue drops the rest of the 100 messages per
@@ -38,7 +39,7 @@ it("recovers from a pause if the loss returns to its baseline", () => {
   expect(verdictWith("8400us", "{ at: 10s, pause: w, for: 1s }")).toMatch(/^Recovered/);
 });
 
-it("reports a lasting increase in loss that is within the tolerance", () => {
+it.runIf(isThorough)("reports a lasting increase in loss that is within the tolerance", () => {
   // 1 - 10 / 10.1 is 1%, and 1 - 10 / 10.35 is 3.4%.
   const services =
     "q: { program: queue, consumer: w, prefetch: 1, maxLength: 5, overflow: drop-newest }, w: { serviceTime: 8100us }";

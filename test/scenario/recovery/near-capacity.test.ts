@@ -9,6 +9,7 @@ import {
   sampledSystems,
 } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { open } from "../open.ts";
+import { isThorough } from "../../thorough.ts";
 
 const FAULT_END_US = 40_000_000;
 
@@ -185,9 +186,11 @@ run: { until: 240s }`;
   });
 });
 
-it("does not report a failure to recover at 99% load if the backlog of the fault drains later", () => {
-  const simulatePause = (seconds: number, muted: boolean) => {
-    const text = `lightcone: 2
+it.runIf(isThorough)(
+  "does not report a failure to recover at 99% load if the backlog of the fault drains later",
+  () => {
+    const simulatePause = (seconds: number, muted: boolean) => {
+      const text = `lightcone: 2
 title: T
 seed: 1
 services: { api: { concurrency: 4, serviceTime: constant(20ms) } }
@@ -196,16 +199,17 @@ network: { latency: 1ms }
 faults: [{ at: 5s, pause: api1, for: 3s, disabled: ${muted} }]
 checks: []
 run: { until: ${seconds}s }`;
-    const run = createRun(open(text), { record: "least", analyzesRecovery: true });
-    run.advance();
-    return run;
-  };
-  const [found, normal] = [false, true].map((muted) =>
-    sampledSystems(simulatePause(700, muted).cluster)[0]!.backlog.slice(-50),
-  );
-  expect(found).toEqual(normal);
-  expect(simulatePause(160, false).result().recovery).toMatchObject({
-    kind: "inconclusive",
-    reason: expect.stringContaining("this also happens without the fault"),
-  });
-});
+      const run = createRun(open(text), { record: "least", analyzesRecovery: true });
+      run.advance();
+      return run;
+    };
+    const [found, normal] = [false, true].map((muted) =>
+      sampledSystems(simulatePause(700, muted).cluster)[0]!.backlog.slice(-50),
+    );
+    expect(found).toEqual(normal);
+    expect(simulatePause(160, false).result().recovery).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("this also happens without the fault"),
+    });
+  },
+);

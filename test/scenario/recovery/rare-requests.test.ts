@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
+import { isThorough } from "../../thorough.ts";
 
 const SERVICE = "s: { serviceTime: 10ms }";
 const steady = (rate: number): string => `calls: s, rate: ${rate}/s, arrivals: constant, mix: { read: 1 }`;
@@ -26,7 +27,7 @@ it("reports all hanging requests", () => {
   expect(verdict).toMatch(/\(1,00[01] in flight\)/);
 });
 
-it("does not report all in-flight requests as hanging because a few are slow", () => {
+it.runIf(isThorough)("does not report all in-flight requests as hanging because a few are slow", () => {
   const verdict = verdictOf(
     "s: { concurrency: 10000, serviceTime: exponential(5s) }",
     "web: { calls: s, rate: 1000/s, policy: { preset: failover, timeout: 200s, deadline: 200s } }",

@@ -3,6 +3,7 @@ import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
+import { isThorough } from "../../thorough.ts";
 
 it("reports the measured backlog if it has no clear trend", () => {
   expect(
@@ -244,7 +245,7 @@ it.each([
   ).toMatch(verdict);
 });
 
-it("does not expect in-flight requests to drain at a service that has no queue", () => {
+it.runIf(isThorough)("does not expect in-flight requests to drain at a service that has no queue", () => {
   // The database's queue holds 5 s of work, so no fetch completes in time. The event limit prevents the lookahead.
   const verdict = verdictOf(
     "web: { replicas: 4, concurrency: 200, serviceTime: 2ms, calls: mc }, mc: { program: cache, calls: db, capacity: 5000 }, db: { concurrency: 8, serviceTime: 20ms, maxInFlight: 2000 }",

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun, type Recovery, type RunResult } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../open.ts";
+import { isThorough } from "../../thorough.ts";
 
 const RETRIES = "policy: { timeout: 500ms, retry: { maxAttempts: 3 } }";
 
@@ -466,7 +467,7 @@ it.each([
   expect(recoveryOf(services, clients, fault, "run: { until: 400s }").kind).toBe("not-recovered");
 });
 
-it("waits for a queue to reclaim the deliveries lost in a partition", () => {
+it.runIf(isThorough)("waits for a queue to reclaim the deliveries lost in a partition", () => {
   const parts = [
     "q: { program: queue, consumer: s, prefetch: 4 }, s: { serviceTime: 10ms }",
     writes("rate: 50/s"),
@@ -478,7 +479,7 @@ it("waits for a queue to reclaim the deliveries lost in a partition", () => {
   expect(recoveryOf(...parts, "run: { until: 400s }").kind).toBe("recovered");
 });
 
-it("does not report recovery while a rarely called dependency is down", () => {
+it.runIf(isThorough)("does not report recovery while a rarely called dependency is down", () => {
   const services =
     "s: { serviceTime: 1ms, concurrency: 20, calls: [{ to: t, probability: 0.5% }], policy: {} }, t: { serviceTime: 1ms }";
   const parts = [services, reads("rate: 20/s, policy: { timeout: 1s }"), "{ at: 5s, crash: t }"] as const;
@@ -486,7 +487,7 @@ it("does not report recovery while a rarely called dependency is down", () => {
   expect(recoveryOf(...parts, "run: { until: 600s }").kind).toBe("not-recovered");
 });
 
-it("does not report recovery while a cache masks a dead store", () => {
+it.runIf(isThorough)("does not report recovery while a cache masks a dead store", () => {
   const parts = [
     "s: { program: cache, calls: t, ttl: 60s }, t: { serviceTime: 1ms }",
     reads("rate: 50/s, keys: 5"),
@@ -671,7 +672,7 @@ describe("a fault late in a long run", () => {
     writes("rate: 20/s, from: 6000s"),
   ] as const;
 
-  it("is inconclusive until the backlog has been sampled often enough", () => {
+  it.runIf(isThorough)("is inconclusive until the backlog has been sampled often enough", () => {
     const fault = "{ at: 6101s, reconfigure: s, to: { serviceTime: 1s } }";
     expect(recoveryOf(...parts, fault, "run: { until: 6109s }").kind).toBe("inconclusive");
     expect(recoveryOf(...parts, fault, "run: { until: 6300s }").kind).toBe("not-recovered");
@@ -773,16 +774,19 @@ it("reports a slow decline of a very large backlog", () => {
   });
 });
 
-it("never reports the ordinary backlog of a heavy-tailed service as a failure to recover", () => {
-  const text = scenarioOf(
-    's: { serviceTime: "lognormal(30ms, 1.5)" }',
-    reads("rate: 5/s, policy: {}"),
-    PAUSE,
-    "run: { until: 25s }",
-  );
-  const kinds = Array.from({ length: 100 }, (_, seed) => resultOf(open(text), String(seed)).recovery!.kind);
-  expect(kinds).not.toContain("not-recovered");
-});
+it.runIf(isThorough)(
+  "never reports the ordinary backlog of a heavy-tailed service as a failure to recover",
+  () => {
+    const text = scenarioOf(
+      's: { serviceTime: "lognormal(30ms, 1.5)" }',
+      reads("rate: 5/s, policy: {}"),
+      PAUSE,
+      "run: { until: 25s }",
+    );
+    const kinds = Array.from({ length: 100 }, (_, seed) => resultOf(open(text), String(seed)).recovery!.kind);
+    expect(kinds).not.toContain("not-recovered");
+  },
+);
 
 it("waits for the visibility timeout of messages that were in flight at a crash", () => {
   const parts = [
@@ -930,17 +934,20 @@ describe("a system with periodic behavior", () => {
     );
   });
 
-  it("reports no recovery if a fault makes the backlog of each pause last much longer", () => {
-    // An 8 s pause queues 160 requests. The backlog drains in 2 s with a service time of 10 ms, and in 32 s with 40 ms.
-    const clients = reads("rate: 20/s, policy: { timeout: 1s }");
-    const recovery = recoveryOf(
-      PAUSING,
-      clients,
-      "{ at: 10s, reconfigure: s, to: { serviceTime: 40ms } }",
-      LONG,
-    );
-    expect(recovery.kind).toBe("not-recovered");
-  });
+  it.runIf(isThorough)(
+    "reports no recovery if a fault makes the backlog of each pause last much longer",
+    () => {
+      // An 8 s pause queues 160 requests. The backlog drains in 2 s with a service time of 10 ms, and in 32 s with 40 ms.
+      const clients = reads("rate: 20/s, policy: { timeout: 1s }");
+      const recovery = recoveryOf(
+        PAUSING,
+        clients,
+        "{ at: 10s, reconfigure: s, to: { serviceTime: 40ms } }",
+        LONG,
+      );
+      expect(recovery.kind).toBe("not-recovered");
+    },
+  );
 
   it("does not mistake a flush interval for an overload", () => {
     const recovery = recoveryOf(

@@ -2,18 +2,22 @@ import { expect, it } from "vitest";
 import { createRun, evaluateRun } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { verdictOf } from "./verdict.ts";
+import { isThorough } from "../../thorough.ts";
 
 const reads = "arrivals: constant, mix: { read: 1 }, policy: {}";
 const SLOWER = "{ at: 5s, reconfigure: s, to: { serviceTime: 10ms } }";
 
-it("detects a later overload even if an unrelated service generates over a million events", () => {
-  // From 20 s on, the load is 120 requests per second and the capacity is 100.
-  const services = "s: { concurrency: 1, serviceTime: 5ms }, z: { concurrency: 1000, serviceTime: 1ms }";
-  const clients = `p: { calls: s, rate: 20/s, ${reads} }, o: { calls: s, rate: 100/s, from: 20s, ${reads} }, busy: { calls: z, rate: 18000/s, ${reads} }`;
-  expect(verdictOf(services, clients, SLOWER, 15)).toMatch(
-    /^Recovery inconclusive.*if the run continues to 30s/,
-  );
-});
+it.runIf(isThorough)(
+  "detects a later overload even if an unrelated service generates over a million events",
+  () => {
+    // From 20 s on, the load is 120 requests per second and the capacity is 100.
+    const services = "s: { concurrency: 1, serviceTime: 5ms }, z: { concurrency: 1000, serviceTime: 1ms }";
+    const clients = `p: { calls: s, rate: 20/s, ${reads} }, o: { calls: s, rate: 100/s, from: 20s, ${reads} }, busy: { calls: z, rate: 18000/s, ${reads} }`;
+    expect(verdictOf(services, clients, SLOWER, 15)).toMatch(
+      /^Recovery inconclusive.*if the run continues to 30s/,
+    );
+  },
+);
 
 it("is inconclusive if the lookahead exceeds the event limit", () => {
   const verdict = (events: number): string =>

@@ -114,7 +114,7 @@ it.each([
     change("2s", { minInSyncReplicas: 1 }),
     change("3s", later),
   ];
-  const { skippedFaults } = runOf({ replication: { minInSyncReplicas: 2 }, faults }).result();
+  const { skippedFaults } = evaluate(runOf({ replication: { minInSyncReplicas: 2 }, faults }));
   expect(skippedFaults.map(({ text }) => text)).toEqual(unused);
 });
 
@@ -127,10 +127,12 @@ it.each([
   [{ at: "3s", crash: CONTROLLER, for: "5s" }, [4]],
 ])("reports the changes of a topic that never reach the controller, with %j", (crash, seconds) => {
   const changes = [1, 2, 1].map((minInSyncReplicas, at) => change(`${2 + 2 * at}s`, { minInSyncReplicas }));
-  const { skippedFaults } = runOf({
-    replication: { minInSyncReplicas: 2 },
-    faults: [crash, ...changes],
-  }).result();
+  const { skippedFaults } = evaluate(
+    runOf({
+      replication: { minInSyncReplicas: 2 },
+      faults: [crash, ...changes],
+    }),
+  );
   expect(skippedFaults.map(({ timeUs }) => timeUs / 1e6)).toEqual(seconds);
 });
 
@@ -140,7 +142,7 @@ it("does not count a restart of the stream as a change reaching the controller",
     change("2s", { minInSyncReplicas: 1 }),
     { at: "3s", crash: "s1", for: "1s" },
   ];
-  const { skippedFaults } = runOf({ replication: { minInSyncReplicas: 2 }, faults }).result();
+  const { skippedFaults } = evaluate(runOf({ replication: { minInSyncReplicas: 2 }, faults }));
   expect(skippedFaults.map(({ why }) => why)).toEqual([
     expect.stringContaining("has not reached the controller"),
   ]);
@@ -495,12 +497,14 @@ it.each([
 
 it("counts acknowledged messages above a stalled high watermark as lag", () => {
   // The crashed follower stays in the in-sync set for the whole run, so consumers see none of the last 29 messages.
-  const { metrics } = runOf({
-    replication: { acks: 1, brokerSessionTimeout: "1min", replicaLagTime: "1min" },
-    faults: [{ at: "5.05s", crash: B3 }],
-    metrics: ["consumer-lag max", "queue-age max"],
-    until: "10s",
-  }).result();
+  const { metrics } = evaluate(
+    runOf({
+      replication: { acks: 1, brokerSessionTimeout: "1min", replicaLagTime: "1min" },
+      faults: [{ at: "5.05s", crash: B3 }],
+      metrics: ["consumer-lag max", "queue-age max"],
+      until: "10s",
+    }),
+  );
   expect(metrics["consumer-lag max"]).toBe(29);
   expect(metrics["queue-age max"]).toBeCloseTo(4_900, -2);
 });

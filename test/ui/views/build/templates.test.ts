@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
 import { TEMPLATES } from "../../../../src/ui/views/build/templates.ts";
 import { evaluate } from "../../../scenario/open.ts";
+import { isThorough } from "../../../thorough.ts";
 
 const START = TEMPLATES.find(({ name }) => name === "single-service")!.text;
 
@@ -18,7 +19,7 @@ function comesBack(text: string): number | null | undefined {
   return evaluate(run).metrics["recovered"];
 }
 
-it("recovers from a temporary overload only with a retry policy such as aws-sdk", () => {
+it.runIf(isThorough)("recovers from a temporary overload only with a retry policy such as aws-sdk", () => {
   expect(comesBack(START)).toBe(0);
   expect(comesBack(START.replace(/policy: .*/, "policy: { preset: aws-sdk }"))).toBe(1);
 });
