@@ -121,6 +121,9 @@ function nodeConfig(): UserConfig {
       ssr: true,
       outDir: "dist/node",
       target: "node26",
+      // Function names keep stack traces readable. Lines are short because Node prints the line of an uncaught error.
+      minify: "terser",
+      terserOptions: { keep_classnames: true, keep_fnames: true, format: { max_line_len: 160 } },
       copyPublicDir: false,
       rolldownOptions: {
         checks,
@@ -131,17 +134,9 @@ function nodeConfig(): UserConfig {
           lightcone: "src/index.ts",
           ...nodeWorkerEntries(),
         },
-        // Omit the comments with each module's source path.
-        experimental: { attachDebugInfo: "none" },
         // Modules locate workers and scenarios by relative path, so all output files must be in one folder.
         output: {
           comments: { ...comments, jsdoc: false },
-          // Function names keep stack traces readable. Line breaks stay because Node prints the line of an uncaught error.
-          minify: {
-            compress: { keepNames: { function: true, class: true } },
-            mangle: { keepNames: true },
-            codegen: { removeWhitespace: false },
-          },
           entryFileNames: "[name].js",
           chunkFileNames: "[name]-[hash].js",
         },

@@ -9,7 +9,8 @@ const vite = await import("vite").catch((error) => {
 if (vite === undefined) {
   console.log("lightcone: vite is not installed, so the command line is not rebuilt");
 } else {
-  await vite.build({ build: { ssr: true }, logLevel: "warn" });
+  // Minification is slow, and matters only for the published package.
+  await vite.build({ build: { ssr: true, minify: false }, logLevel: "warn" });
   if (process.platform !== "win32") linkCommand("node_modules/.bin/lightcone");
 }
 

@@ -4,5 +4,5 @@ import { build } from "vite";
 export async function setup(): Promise<void> {
   // `npm test` has already built it.
   if (process.env["LIGHTCONE_BUILT"] === "1") return;
-  await build({ build: { ssr: true }, logLevel: "warn" });
+  await build({ build: { ssr: true, minify: false }, logLevel: "warn" });
 }
