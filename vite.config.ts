@@ -106,6 +106,7 @@ function nodeConfig(): UserConfig {
   return {
     plugins: [
       gallery(),
+      concepts(),
       report(),
       licenseNotices(),
       makeExecutable("dist/node/cli.js"),

@@ -11,6 +11,8 @@ steps:
     because: A failed message is redelivered. By then, later messages have overtaken it.
   - lesson: messages/duplicate-delivery
     because: Sometimes the redelivered message had not failed at all.
+  - lesson: messages/publish-subscribe
+    because: A queue gives each message to one consumer. Often several services need the same message.
   - lesson: messages/consumer-lag
     because: A stream preserves order across many consumers. Each owns some partitions, and the group must agree on the assignment.
   - lesson: messages/in-sync-replicas

@@ -57,8 +57,16 @@ steps:
     because: A migration ends when the old route is removed. That is harder if other people control the clients.
   - lesson: services/cells
     because: Routes can also keep tenants apart, so that one failure reaches only some of them.
+  - lesson: services/api-gateway
+    because: Cells keep tenants apart, but all their requests still pass through one gateway.
+  - lesson: services/sidecar
+    because: A gateway applies policies to requests from outside. A proxy beside each service does the same for internal calls.
+  - lesson: services/cold-starts
+    because: A platform can take over more than retries. It can also decide when a service runs at all.
+  - lesson: services/eight-fallacies
+    because: Proxies and platforms make a remote call look like a local one. It still behaves differently.
   - lesson: services/readers-first
-    because: Services that are deployed separately run different versions at the same time. They must still read each other's messages.
+    because: Machines also differ in their code, because services are deployed separately. They must still read each other's messages.
   - lesson: services/reused-field-number
     because: A rejected message is at least visible. An incompatible change can also go unnoticed.
   - lesson: services/rollback-meets-new-data

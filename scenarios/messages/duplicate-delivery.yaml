@@ -31,7 +31,7 @@ claims:
   - { description: "If the bank stores idempotency keys for a minute, no customer pays twice.", with: { idempotency: 1min }, expect: "metric(updates-duplicated) == 0" }
   - { description: "Storing the keys for 500 ms is not enough: one customer still pays twice.", with: { idempotency: 500ms }, expect: "metric(updates-duplicated) == 1" }
 lesson: ./duplicate-delivery.md
-next: messages/consumer-lag
+next: messages/publish-subscribe
 view:
   result: "Payments executed twice: {updates-duplicated}"
   figure:

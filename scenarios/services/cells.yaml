@@ -32,7 +32,7 @@ claims:
   - { description: "With each tenant in one cell, about 75% of the other tenants' requests succeed during the flood.", expect: "metric(availability of tenants from 6s to 14s) > 0.7 and metric(availability of tenants from 6s to 14s) < 0.85" }
   - { description: "If every tenant uses all cells, fewer than 35% succeed.", with: { placement: key }, expect: "metric(availability of tenants from 6s to 14s) < 0.35" }
 lesson: ./cells.md
-next: services/readers-first
+next: services/api-gateway
 view:
   result: "Others, 6–14 s: {availability of tenants from 6s to 14s} succeed"
   figure:

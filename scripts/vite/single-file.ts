@@ -19,7 +19,7 @@ export function copySingleFile(): Plugin {
   return {
     name: "lightcone:copy-single-file",
     generateBundle() {
-      const source = zipSync({ [SINGLE_FILE_NAME]: readFileSync(`dist/${SINGLE_FILE_NAME}`) }, { level: 9 });
+      const source = zipSync({ [SINGLE_FILE_NAME]: readFileSync(`dist/${SINGLE_FILE_NAME}`) });
       this.emitFile({ type: "asset", fileName: "lightcone.zip", source });
     },
   };

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { small } from "./scenarios.ts";
 import { createCliSandbox } from "./command.ts";
@@ -187,6 +187,18 @@ run: { until: 30s }
     const listed = JSON.parse((await run("list", "--json")).out) as { name: string; title: string }[];
     expect(listed.map(({ name }) => name)).toContain("consensus/first-election");
     expect((await run("validate", "consensus/first-election")).code).toBe(0);
+  });
+
+  it("lists the concepts, each with scenarios that `list` also prints", async () => {
+    const names = (JSON.parse((await run("list", "--json")).out) as { name: string }[]).map(
+      ({ name }) => name,
+    );
+    const { out } = await run("list", "--concepts", "--json");
+    const concepts = JSON.parse(out) as { name: string; scenarios: string[] }[];
+    expect(concepts.map(({ name }) => `${name}.md`).toSorted()).toEqual(readdirSync("concepts").toSorted());
+    for (const { scenarios } of concepts)
+      expect(names).toEqual(expect.arrayContaining([scenarios[0], ...scenarios]));
+    expect((await run("list", "--concepts")).out).toMatch(/^ {2}Indexing\n {4}storage\/index-or-scan$/m);
   });
 });
 

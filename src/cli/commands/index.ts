@@ -24,8 +24,8 @@ export const COMMAND_GROUPS: readonly {
     commands: [
       {
         name: "list",
-        summary: "List the built-in scenarios",
-        examples: ["list"],
+        summary: "List the built-in scenarios or concepts",
+        examples: ["list", "list --concepts"],
         load: async () => (await import("./list.ts")).defineList,
       },
       {

@@ -6,7 +6,7 @@ import { SiteCard, SitePage, SiteSection } from "../../views/site/site-page.tsx"
 import { CourseCard, DoneMark } from "./cards.tsx";
 import { findCourse, stepOf } from "../../views/courses/courses.ts";
 
-const FEATURED_COURSES = ["start-here", "consensus", "overload", "caches"];
+const FEATURED_COURSES = ["start-here", "system-design", "consensus", "overload"];
 const FEATURED_PAIRS = 4;
 
 /** Shows the main courses and the catalog of concepts. */
