@@ -14,12 +14,12 @@ clients:
   people: { calls: site.page, rate: 10/s, arrivals: constant, policy: { timeout: 1s } }
 network: { latency: 200us }
 faults:
-  - { at: 3s, for: 4s, packet-loss: [site, proxy], probability: 5%, label: Unreliable network }
+  - { at: 3s, for: 4s, packet-loss: [site, proxy], probability: 5%, label: Packet loss }
   - { at: 10s, for: 4s, slow-link: [site, proxy], add: 60ms, label: Latency }
-  - { at: 17s, for: 4s, crash: catalog1, label: Topology change }
-  - { at: 24s, reconfigure: proxy, to: { rateLimit: 50/s }, label: Another administrator }
-  - { at: 28s, reconfigure: proxy, to: { rateLimit: 1000/s } }
-  - { at: 31s, for: 4s, slow-node: catalog2, factor: 200, label: Unequal machines }
+  - { at: 17s, for: 4s, crash: catalog1, label: Crash }
+  - { at: 24s, reconfigure: proxy, to: { rateLimit: 50/s }, label: Limit }
+  - { at: 28s, reconfigure: proxy, to: { rateLimit: 1000/s }, label: Lifted }
+  - { at: 31s, for: 4s, slow-node: catalog2, factor: 200, label: Slow node }
 run: { until: 42s }
 metrics: [availability, availability to 3s]
 predict:

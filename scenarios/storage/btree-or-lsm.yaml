@@ -22,7 +22,6 @@ clients:
     keys: 1000000
     length: [1, 1]
     mix: { write: 100 }
-    scan: { length: 100 }
     policy: {}
 network: { latency: 250us }
 run: { until: 5s, record: metrics }
@@ -45,9 +44,9 @@ predict:
 claims:
   - { description: "The B-tree keeps the disk more than 85% busy with fewer than 400 updates per second.", expect: "metric(disk-utilization) > 85% and metric(goodput) < 400/s and metric(write-amplification) < 9" }
   - { description: "The LSM tree handles more than 1,100 updates per second, although it writes each byte more than 12 times.", with: { storage: { engine: lsm, dataSize: 1GB, cacheSize: 4MB, keyOrder: numeric, memtableSize: 500kB } }, expect: "metric(goodput) > 1100/s and metric(write-amplification) > 12" }
-  - { description: "A B-tree serves more than 500 scans per second.", with: { mix: { scan: 100 } }, expect: "metric(goodput) > 500/s" }
-  - { description: "An LSM tree reads every level, and serves fewer than 300 scans per second.", with: { mix: { scan: 100 }, storage: { engine: lsm, dataSize: 1GB, cacheSize: 4MB, keyOrder: numeric, memtableSize: 500kB } }, expect: "metric(goodput) < 300/s" }
-  - { description: "A hash index looks up every row separately, and serves about 10 scans per second.", with: { mix: { scan: 100 }, storage: { engine: hash, dataSize: 1GB, cacheSize: 4MB } }, expect: "metric(goodput) < 12/s and metric(goodput) > 8/s" }
+  - { description: "A B-tree serves more than 500 scans per second.", with: { clients.users.scan: { length: 100 }, mix: { scan: 100 } }, expect: "metric(goodput) > 500/s" }
+  - { description: "An LSM tree reads every level, and serves fewer than 300 scans per second.", with: { clients.users.scan: { length: 100 }, mix: { scan: 100 }, storage: { engine: lsm, dataSize: 1GB, cacheSize: 4MB, keyOrder: numeric, memtableSize: 500kB } }, expect: "metric(goodput) < 300/s" }
+  - { description: "A hash index looks up every row separately, and serves about 10 scans per second.", with: { clients.users.scan: { length: 100 }, mix: { scan: 100 }, storage: { engine: hash, dataSize: 1GB, cacheSize: 4MB } }, expect: "metric(goodput) < 12/s and metric(goodput) > 8/s" }
 lesson: ./btree-or-lsm.md
 next: storage/index-or-scan
 view:

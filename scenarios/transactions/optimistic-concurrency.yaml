@@ -9,7 +9,7 @@ cluster:
   options: { isolation: serializable, concurrencyControl: optimistic, operationTime: 5ms }
 network: { latency: 500us }
 workload: { kind: transactions, clients: 8, thinkTime: exponential(5ms), keys: 10, length: [3, 3], mix: { write: 100 }, policy: {} }
-run: { until: 3s, record: metrics }
+run: { until: 3s }
 params:
   control: { path: cluster.options.concurrencyControl, choices: [optimistic, pessimistic], label: concurrency control }
   keys: { path: workload.keys, choices: [10, 1000], label: number of keys }
@@ -33,7 +33,7 @@ view:
     kind: time-series
     title: Commits
     series: [goodput]
-    interval: 1s
+    interval: 500ms
     variants:
       - { name: Optimistic }
       - { name: Pessimistic, with: { control: pessimistic } }

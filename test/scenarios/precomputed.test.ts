@@ -26,7 +26,7 @@ import {
   studyJobs,
   type RareResult,
 } from "../../src/experiments/index.ts";
-import { createSession } from "../../src/session/index.ts";
+import { createSession, type RunChart } from "../../src/session/index.ts";
 import { conceptCharts } from "../../src/ui/pages/concept/concept-charts.ts";
 import { readValues } from "../../src/ui/pages/form-experiments/fields.ts";
 import { rareEventFields, runRareEvent } from "../../src/ui/pages/form-experiments/run-rare-event.ts";
@@ -133,7 +133,7 @@ test.each(JOB_TABLES)("precomputed/%s.js is up to date", async (name) => {
 test.each(concepts.map(({ name }) => name))("precomputed/concept-%s.js is up to date", async (name) => {
   const table = await openSample(`concept-${name}`);
   const text = (await readConcept(name))!;
-  for await (const chart of conceptCharts(text, table, startInlineEngine)) expect(chart).toBeDefined();
+  for await (const chart of conceptCharts(text, table, startInlineEngine)) expectData(chart);
   await expectFile(`concept-${name}`, table);
 });
 
@@ -151,9 +151,14 @@ test.each([...VARIANT_FIGURES])("precomputed/%s.js is up to date", async (name, 
     expect(opened).toBe(name);
     return table;
   });
-  for await (const chart of charts) expect(chart).toBeDefined();
+  for await (const chart of charts) expectData(chart);
   await expectFile(name, table);
 });
+
+function expectData(chart: RunChart): void {
+  expect(chart).toBeDefined();
+  if ("series" in chart) expect(chart.series.flatMap(({ values }) => values).some((value) => value !== undefined), "the chart has values").toBe(true);
+}
 
 test("precomputed/ has no other files", () => {
   const names = [...JOB_TABLES, ...VARIANT_FIGURES.keys(), ...concepts.map(({ name }) => `concept-${name}`), ...outages.map(({ name }) => `outage-${name}`)];

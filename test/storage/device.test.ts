@@ -167,3 +167,17 @@ describe("other tools", () => {
     expect(() => open(text(db, program))).toThrow(message);
   });
 });
+
+it("warns that a resharding does not move the records of dataSize", () => {
+  const warnings = (storage: string): string =>
+    warningsOf(
+      open(`lightcone: 2
+title: T
+services: { db: { program: single-node, nodes: 1, storage: { ${storage} }, shards: { count: 1, maxCount: 2 } } }
+clients: { c: { calls: db, rate: 20/s } }
+faults: [{ at: 1s, reshard: db, to: 2 }]
+run: { until: 2s }`),
+    ).join();
+  expect(warnings("engine: btree, dataSize: 1GB")).toContain("not those of `services.db.storage.dataSize`");
+  expect(warnings("engine: btree")).not.toContain("resharding");
+});

@@ -94,12 +94,14 @@ function erasure(hours: number): Row {
   };
 }
 
+const WRITER = "people: { calls: s, rate: 1/s, arrivals: constant, maxOperations: 600, mix: { write: 100 } }";
+
 /** 6 GB of log follow a backup of 100 GB. The restore starts 300 s after the disaster. */
 const recoveryTime: Row = {
   what: "recovery time of a restore in another region",
   source: "300 s + 100 GB at 200 MB/s + 6 GB at 50 MB/s",
   services: `s: { program: single-node, nodes: 2, valueSize: 10MB, storage: { engine: hash, dataSize: 100GB } }, vault: { program: backup, nodes: 1, options: { source: s, archiveInterval: 10s, bandwidth: 200MB/s, replayBandwidth: 50MB/s } }`,
-  clients: `people: { calls: s, rate: 1/s, arrivals: constant, maxOperations: 600, mix: { write: 100 } }, later: { calls: s, from: 1615s, rate: 4/s, mix: { write: 100 } }`,
+  clients: `${WRITER}, later: { calls: s, from: 1615s, rate: 4/s, mix: { write: 100 } }`,
   faults: "{ at: 700s, crash: s1 }, { at: 1000s, admin: vault, command: restore, target: s2 }",
   checks: "",
   record: "full",
@@ -108,11 +110,36 @@ const recoveryTime: Row = {
   figures: [{ metric: "rto", expected: 920, within: "0.1%", scale: 1 / 1_000 }],
 };
 
+/** Ten clients, whose cached DNS answers expire 3, 9, … 57 s after the record changes at the end of that restore. */
+const lastClient: Row = {
+  ...recoveryTime,
+  what: "clients that return after that restore, TTL 60 s",
+  source: "the sum and the TTL",
+  services: `${recoveryTime.services}, east: { program: pooler, calls: s, hosts: [s1], poolSize: 10 }, west: { program: pooler, calls: s, hosts: [s2], poolSize: 10 }, dns: { program: registry, records: { east: east }, ttl: 60s }`,
+  clients: [
+    WRITER,
+    ...Array.from(
+      { length: 10 },
+      (_, at) =>
+        `reader-${at}-: { calls: east, discovery: dns, from: ${1562.5 + 6 * at}s, rate: 2/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 400ms } }`,
+    ),
+  ].join(", "),
+  faults: `${recoveryTime.faults}, { at: 700s, crash: east }, { at: 1620s, reconfigure: dns, to: { records: { east: west } } }`,
+  runs: 2,
+  until: "1700s",
+  figures: [
+    // The mean delay is half of the TTL.
+    { metric: "operations-fail from 1620s", expected: 30, within: "2%", scale: 1 / 20 },
+    { metric: "availability from 1680s", expected: 1, within: "0.001%" },
+  ],
+};
+
 const rows: readonly Row[] = [
   recoveryPoint(2.01, 2.01),
   recoveryPoint(9.5, 9.5),
   recoveryPoint(1.99, 16.99),
   recoveryTime,
+  lastClient,
   erasure(0.24),
   erasure(23.76),
   query(1_000, "index", { metric: "read-amplification", expected: 951.7, within: "0.5%", scale: 1_000 }),

@@ -1,7 +1,13 @@
-import { countLeading, formatInstant, formatNumber, PersistentMap, valueAt } from "../../base/index.ts";
+import {
+  countLeading,
+  formatInstant,
+  formatNumber,
+  PersistentMap,
+  pluralize,
+  valueAt,
+} from "../../base/index.ts";
 import {
   createProgramEntry,
-  NEVER_APPLIES,
   type Context,
   type NodeDescription,
   type NodeId,
@@ -24,6 +30,13 @@ const RETRANSMIT_US = 1_000_000;
 const MAX_RETRANSMIT_US = 60_000_000;
 const CELL = "repository";
 
+interface Transfer {
+  readonly to: NodeId;
+  readonly message: Restore;
+  /** The ID of the `restore` command. Absent for a standby. */
+  readonly command?: number;
+}
+
 /** What survives a crash. It is replaced, never modified. */
 interface Repository extends Catalog {
   /** The node that is backed up, its timeline, and the length of its log that has been archived or dropped. */
@@ -32,6 +45,8 @@ interface Repository extends Catalog {
   readonly archived: number;
   /** The number of `Restore` messages. */
   readonly restores: number;
+  /** The restore in progress, which continues after a crash. */
+  readonly restoring?: Transfer | undefined;
 }
 
 interface BackupState {
@@ -39,9 +54,7 @@ interface BackupState {
   /** Holds the `Repository` under `CELL`. A checkpoint shares the map's values instead of copying them. */
   readonly stored: PersistentMap<string, Repository>;
   /** The restore in progress, or else the data that the standby is loading. */
-  pending:
-    | { readonly to: NodeId; readonly message: Restore; readonly command?: number; delayUs: number }
-    | undefined;
+  pending: (Transfer & { delayUs: number }) | undefined;
   readonly observed: { hasRestored?: true; hasGap?: true; hasExpired?: true };
 }
 
@@ -87,7 +100,6 @@ export const backup: Program<BackupState, BackupMessage, BackupOptions> = {
     ineffectiveOptions: ({ archiveInterval }, { isOperated }) => ({
       pointInTime: !isOperated && "no `restore` command is sent",
       replayBandwidth: archiveInterval === undefined && "it requires `archiveInterval`",
-      standby: !isOperated && `${NEVER_APPLIES}no \`restore\` command is sent`,
     }),
     untriggeredOptions: ({ observed, options }) => {
       const noRestore = observed.hasRestored !== true && "no restore";
@@ -115,7 +127,7 @@ export const backup: Program<BackupState, BackupMessage, BackupOptions> = {
     assumptions: [
       "A transfer takes its size divided by `bandwidth`, and does not use the network's bandwidth. The repository has to be reachable only at its start and end.",
       "A backup reads the store's disk, but a restore does not write through the disk's queue, apart from the replayed log.",
-      "A failed backup is not retried before the next interval. A restore ends if the repository crashes.",
+      "A failed backup is not retried before the next interval.",
     ],
   },
 };
@@ -132,7 +144,15 @@ function start(options: BackupOptions, saved: Repository | undefined, ctx: Conte
   schedule(options, "archive", 1, ctx);
   const source = ctx.resolve(options.source)[0]!;
   const repository = saved ?? { backups: [], segments: [], source, epoch: 0, archived: 0, restores: 0 };
-  return { options, stored: new PersistentMap([[CELL, repository]]), pending: undefined, observed: {} };
+  const pending = saved?.restoring && { ...saved.restoring, delayUs: RETRANSMIT_US };
+  const state = {
+    options,
+    stored: new PersistentMap<string, Repository>([[CELL, repository]]),
+    pending,
+    observed: {},
+  };
+  if (pending !== undefined) sendRestore(state, ctx);
+  return state;
 }
 
 /** Sets a timer for the next multiple of its interval that is at least `minDelayUs` away. */
@@ -260,7 +280,6 @@ function load(
   const epoch = command === undefined ? undefined : repository.epoch + 1;
   // The new timeline is backed up from now on. The node ignores requests for its data until it has been restored.
   const moved = epoch !== undefined && { source: to, epoch, archived: log.length };
-  save(state, { restores: id, ...moved }, ctx);
   const baseUs = Math.ceil(baseBytes / bandwidth);
   const message = {
     kind: "Restore",
@@ -271,7 +290,9 @@ function load(
     replayBytesPerUs: archiveInterval && replayBandwidth,
     epoch,
   } as const;
-  state.pending = { to, message, ...(command !== undefined && { command }), delayUs: RETRANSMIT_US };
+  const restoring = command === undefined ? undefined : { to, message, command };
+  save(state, { restores: id, restoring, ...moved }, ctx);
+  state.pending = { to, message, ...restoring, delayUs: RETRANSMIT_US };
   sendRestore(state, ctx);
   return plan;
 }
@@ -289,6 +310,7 @@ function onRestoreReply(state: BackupState, { id, status }: RestoreReply, ctx: C
   ctx.cancelTimer("retransmit");
   ctx.reportCommand(pending.command, undefined, true);
   state.pending = undefined;
+  if (pending.command !== undefined) save(state, { restoring: undefined }, ctx);
   // Backups and segments may have arrived while the standby was loading.
   const { backups, segments } = repositoryOf(state);
   const latest = planRestore({ backups, segments }, undefined, true);
@@ -301,7 +323,7 @@ function describe(state: BackupState): NodeDescription {
   return {
     role: "",
     term: 0,
-    brief: `${backups.length} backups`,
+    brief: pluralize(backups.length, "backup"),
     rows: [
       [
         "backups",

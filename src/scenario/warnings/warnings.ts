@@ -84,6 +84,7 @@ export function warningsOf(
       ...listedSpares(system, topology),
       ...undeployedVersions(system, scenario),
       ...unusedShards(system, scenario),
+      ...unmovedData(system, scenario),
     ]),
     ...restartWarnings(topology),
     ...batchWarnings(topology),
@@ -277,6 +278,18 @@ function listedSpares(system: System, topology: Topology): string[] {
     );
     return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `healthCheck` to the balancer.");
   });
+}
+
+function unmovedData({ settings, path }: System, { document }: Scenario): string[] {
+  const isResharded =
+    (settings.storage?.dataSize ?? 0) > 0 &&
+    allFaultsOf(document).some(({ fault }) => "reshard" in fault && fault.reshard === settings.shardOf);
+  const setting = formatPath([...path, "storage", "dataSize"]);
+  return isResharded
+    ? [
+        `A resharding moves only the records that clients have written, and not those of \`${setting}\`, so a real one takes longer.`,
+      ]
+    : [];
 }
 
 function unusedShards({ name, path, program }: System, { document, written }: Scenario): string[] {

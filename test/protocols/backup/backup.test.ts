@@ -112,6 +112,35 @@ describe("a restore", () => {
     expect(metrics).toMatchObject({ "discarded-writes": 25, rto: 11_500 });
   });
 
+  it("continues after the repository restarts", () => {
+    const setup = { vault: "fullInterval: 30500ms, bandwidth: 10MB/s", db: "nodes: 1, valueSize: 1MB" };
+    const result = run({ ...setup, faults: `${disaster}, { at: 61s, crash: vault, for: 1s }` });
+    expect(result.metrics).toEqual(run({ ...setup, faults: disaster }).metrics);
+    expect(result.skippedFaults).toEqual([]);
+  });
+
+  it.each([
+    ["before", "{ at: 14500ms, crash: db1, for: 100ms }"],
+    ["after", "{ at: 84500ms, crash: db1, for: 100ms }"],
+  ])("is not blamed for the writes that a crash %s it has lost", (_, crash) => {
+    const setup = { vault: "archiveInterval: 100ms", faults: `${disaster}, ${crash}` };
+    expect(run(setup).metrics["rpo"]).toBe(0);
+    const lazy = run({ ...setup, db: "nodes: 1, disk: { flushInterval: 10s }" });
+    expect(lazy.metrics["rpo"]).toBeNull();
+    expect(JSON.stringify(lazy)).toContain("lost in another crash");
+  });
+
+  it.each([
+    ["a queue accepts the updates", "calls: q, rate: 1/s, mix: { write: 1 }", "requests succeeded while"],
+    ["no update follows", "calls: db, rate: 1/s, until: 50s, mix: { write: 1 }", "no update was sent after"],
+  ])("has no recovery time if %s", (_, users, reason) => {
+    const more = "q: { program: queue, consumer: w }\n  w: { calls: db }";
+    const result = run({ vault: "archiveInterval: 1s", faults: disaster, more, users });
+    expect(result.metrics["rto"]).toBeNull();
+    expect(result.metricBounds?.["rto"]).toBeUndefined();
+    expect(JSON.stringify(result)).toContain(reason);
+  });
+
   it("does not finish without the repository, so the recovery time has only a lower bound", () => {
     const faults = `${disaster}, { at: 61s, isolate: vault }`;
     const result = run({
@@ -218,6 +247,16 @@ describe("time-to-erase", () => {
     const more = "view: { program: single-node, nodes: 1 }";
     const db = "nodes: 1, options: { cdc: { to: view, pollInterval: 10s } }";
     expect(erase("", { more, db }).metrics["time-to-erase"]).toBe(5_000);
+  });
+
+  it.each([
+    ["30s", 30_000],
+    ["200s", null],
+  ])("follows a value that a queue delays by %s", (delay, ms) => {
+    const more = `q: { program: queue, consumer: w, deliveryDelay: ${delay} }
+  w: { calls: view, serviceTime: 0 }
+  view: { program: single-node, nodes: 1 }`;
+    expect(erase("", { more, db: "nodes: 1, options: { cdc: q }" }).metrics["time-to-erase"]).toBe(ms);
   });
 
   it("has only a lower bound if a restore brings the record back", () => {

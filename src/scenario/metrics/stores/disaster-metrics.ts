@@ -2,7 +2,7 @@
 import { isExclusiveLeadingRole, valueAt } from "../../../base/index.ts";
 import type { Operation } from "../../../history/index.ts";
 import type { Node, NodeId } from "../../../runtime/index.ts";
-import { isUpdate } from "../../evaluate/missing-updates.ts";
+import { isUpdate, pendingUpdates } from "../../evaluate/missing-updates.ts";
 import { rightCensored, type Metric, type RunView } from "../metric.ts";
 import { createControl } from "../recovery/control-run.ts";
 import { runExtra } from "../recovery/extra-run.ts";
@@ -40,11 +40,47 @@ function disastersOf(view: RunView): Disaster[] {
   return disasters.sort((a, b) => a.replacedUs - b.replacedUs || 0);
 }
 
+/** Returns the times at which a node crashed whose disk can lose acknowledged writes. */
+function lossyCrashesOf(view: RunView): number[] {
+  const { cluster, notes } = view.whole ?? view;
+  const hasFault = cluster.spec.faults.some(({ fault }) => fault.do === "disk-lose-writes");
+  return notes.flatMap(({ kind, text, node, timeUs }) => {
+    if (kind !== "status" || text !== "down") return [];
+    const { program, spec } = cluster.nodes[node]!;
+    const isLazy = (spec.disk ?? cluster.spec.disk).flushIntervalUs !== undefined;
+    return program.store !== undefined && (hasFault || isLazy) ? timeUs : [];
+  });
+}
+
+/** A disaster, and the times at which the updates that it lost were acknowledged, in ascending order. */
+type Loss = readonly [Disaster, readonly number[]];
+
+function lossesOf(view: RunView): Loss[] {
+  const disasters = disastersOf(view);
+  const byDisaster = Map.groupBy(
+    findDiscardedWrites(view),
+    ({ invokeUs }) => disasters.find(({ replacedUs }) => replacedUs > invokeUs!) ?? disasters.at(-1)!,
+  );
+  return Array.from(byDisaster, ([disaster, lost]) => [
+    disaster,
+    lost.map(({ completeUs }) => completeUs!).sort((a, b) => a - b),
+  ]);
+}
+
 function whyNoRpo(view: RunView): string | undefined {
   if (disastersOf(view).some(({ replacedUs }) => replacedUs === Infinity))
     return "a store has no primary at the end of the run, so it is not known what a restore or failover keeps";
-  return discardedWritesMetric.compute(view) === null
-    ? (discardedWritesMetric.whyUnknown?.(view) ?? discardedWritesMetric.whyNone?.(view))
+  if (discardedWritesMetric.compute(view) === null)
+    return discardedWritesMetric.whyUnknown?.(view) ?? discardedWritesMetric.whyNone?.(view);
+  const crashesUs = lossyCrashesOf(view);
+  const isAmbiguous = ([{ stoppedUs, replacedUs }, times]: Loss): boolean =>
+    crashesUs.some(
+      (us) =>
+        (times[0]! < us && us < (stoppedUs ?? replacedUs)) ||
+        (replacedUs < times.at(-1)! && times.at(-1)! < us),
+    );
+  return lossesOf(view).some(isAmbiguous)
+    ? "some updates may have been lost in another crash, and not in the restore or failover"
     : undefined;
 }
 
@@ -58,28 +94,37 @@ const rpo: Metric = {
   whyNone: () => NO_DISASTER,
   whyUnknown: (view) => (disastersOf(view).length === 0 ? undefined : whyNoRpo(view)),
   compute(view) {
-    const disasters = disastersOf(view);
-    if (disasters.length === 0 || whyNoRpo(view) !== undefined) return null;
-    const byDisaster = Map.groupBy(
-      findDiscardedWrites(view),
-      ({ invokeUs }) => disasters.find(({ replacedUs }) => replacedUs > invokeUs!) ?? disasters.at(-1)!,
+    if (disastersOf(view).length === 0 || whyNoRpo(view) !== undefined) return null;
+    // A primary that is cut off can keep acknowledging updates.
+    const agesUs = lossesOf(view).map(
+      ([{ stoppedUs = 0 }, times]) => Math.max(stoppedUs, times.at(-1)!) - times[0]!,
     );
-    const agesUs = Array.from(byDisaster, ([{ stoppedUs = 0 }, lost]) => {
-      const times = lost.map(({ completeUs }) => completeUs!).sort((a, b) => a - b);
-      // A primary that is cut off can keep acknowledging updates.
-      return Math.max(stoppedUs, times.at(-1)!) - times[0]!;
-    });
     return Math.max(0, ...agesUs) / 1000;
   },
 };
 
+/** Returns the operations whose success shows a recovery. A cache can serve reads throughout an outage. */
+function probesOf({ operations }: RunView): readonly Operation[] {
+  const updates = operations.filter(isUpdate);
+  return updates.length > 0 ? updates : operations;
+}
+
+function whyNoRto(view: RunView): string | undefined {
+  const [disasters, probes] = [disastersOf(view), probesOf(view)];
+  if (disasters.length === 0) return NO_DISASTER;
+  for (const { stoppedUs = Infinity, replacedUs } of disasters) {
+    if (probes.some((one) => one.type === "ok" && one.invokeUs! > stoppedUs && one.completeUs! < replacedUs))
+      return "requests succeeded while a store had no primary, for example at a queue or another shard, so they do not show when it recovered. Select clients that depend on it";
+    if (replacedUs < Infinity && probes.every(({ completeUs = Infinity }) => completeUs < replacedUs))
+      return `no ${probes.some(isUpdate) ? "update" : "request"} was sent after the restore or failover`;
+  }
+  return undefined;
+}
+
 /** Returns the start and end of the outage of each disaster. The end is Infinity if no request has succeeded since. */
 function outagesOf(view: RunView): (readonly [fromUs: number, toUs: number])[] {
-  // A cache can serve reads throughout an outage.
-  const updates = view.operations.filter(isUpdate);
-  const successes = (updates.length > 0 ? updates : view.operations).flatMap(({ type, completeUs }) =>
-    type === "ok" ? completeUs! : [],
-  );
+  if (whyNoRto(view) !== undefined) return [];
+  const successes = probesOf(view).flatMap(({ type, completeUs }) => (type === "ok" ? completeUs! : []));
   return disastersOf(view).map(({ stoppedUs, replacedUs }) => [
     stoppedUs ?? successes.reduce((last, us) => (us < replacedUs ? Math.max(last, us) : last), 0),
     successes.reduce((first, us) => (us >= replacedUs ? Math.min(first, us) : first), Infinity),
@@ -102,23 +147,30 @@ const rto: Metric = {
     const open = outagesOf(view).find(([, toUs]) => toUs === Infinity);
     return open && view.untilUs - open[0];
   }),
-  whyUnknown: (view) => (disastersOf(view).length === 0 ? NO_DISASTER : undefined),
+  whyUnknown: whyNoRto,
 };
 
 /** Each of these keys is looked up after every event. */
 const MAX_ERASED_KEYS = 100;
 
+function keyOf({ cluster }: RunView, { invokeEntry }: Operation): string {
+  return valueAt(cluster.history, invokeEntry)!.key!;
+}
+
+function isDelete({ f, input }: Operation): boolean {
+  return f === "write" && input === null;
+}
+
 /** Returns the time of each successful delete in the view that no later write undoes, by key. */
 function deletesOf(view: RunView): Map<string, number> {
-  const keyOf = ({ invokeEntry }: Operation): string => valueAt(view.cluster.history, invokeEntry)!.key!;
-  const isDelete = ({ f, input }: Operation): boolean => f === "write" && input === null;
   const rewritten = new Map<string, number>();
   for (const one of (view.whole ?? view).operations)
-    if (isUpdate(one) && one.type !== "fail" && !isDelete(one)) rewritten.set(keyOf(one), one.invokeUs!);
+    if (isUpdate(one) && one.type !== "fail" && !isDelete(one))
+      rewritten.set(keyOf(view, one), one.invokeUs!);
   const deletes = view.operations.filter(
-    (one) => isDelete(one) && one.type === "ok" && one.invokeUs! > (rewritten.get(keyOf(one)) ?? -1),
+    (one) => isDelete(one) && one.type === "ok" && one.invokeUs! > (rewritten.get(keyOf(view, one)) ?? -1),
   );
-  return new Map(deletes.toReversed().map((one) => [keyOf(one), one.invokeUs!]));
+  return new Map(deletes.toReversed().map((one) => [keyOf(view, one), one.invokeUs!]));
 }
 
 /** Returns until when a running node can produce a value for a key, in microseconds. */
@@ -150,7 +202,12 @@ function followCopies(view: RunView): Erasure | string | undefined {
   if (deletes.size === 0) return undefined;
   if (deletes.size > MAX_ERASED_KEYS)
     return `it follows at most ${MAX_ERASED_KEYS} deleted keys, but there are ${deletes.size}. Select a time span or a client`;
-  const { untilUs } = view.whole ?? view;
+  const { untilUs, operations } = view.whole ?? view;
+  const pending = [...pendingUpdates(view.cluster.withAllRestarted(), operations).values()];
+  const isOnItsWay = (one: Operation): boolean =>
+    !isDelete(one) && deletes.has(keyOf(view, one)) && pending.some((held) => held.has(one.index));
+  if (operations.filter(isUpdate).some(isOnItsWay))
+    return "a value of a deleted key is still on its way to a store. Increase run.until";
   const cluster = createControl(view.cluster, view.cluster.spec);
   cluster.samples.stop();
   const goneUs = Array.from(deletes.values());
