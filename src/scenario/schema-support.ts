@@ -1,6 +1,6 @@
 /** What only scenarios with `schemas` need. `loadPrograms` imports it on demand. */
-import { memoize } from "../base/index.ts";
-import { schemaOf, type Resolutions, type Value } from "../runtime/index.ts";
+import { formatNumber, memoize } from "../base/index.ts";
+import { measureNode, schemaOf, type Cluster, type Resolutions, type Value } from "../runtime/index.ts";
 import { resolutionsOf, schemaProblems, type Schemas } from "../schemas/index.ts";
 import type { Diagnostic } from "./parse/diagnostic.ts";
 import { optionProblem } from "./parse/node-options.ts";
@@ -82,7 +82,16 @@ function checkOperations({ kind, workload, path }: ClientGroup, { name = "cluste
   const problem = `clients cannot use compare-and-set, ${reason}; use an \`update\` step with \`write: cas\``;
   const isGenerated = (rate ?? thinkTime) !== undefined && (mix.cas ?? 0) + (mix.update ?? 0) > 0;
   return [
-    ...(isGenerated ? [{ path, atKey: true, problem, accepted: ["mix: { read: 1, write: 1 }"] }] : []),
+    ...(isGenerated
+      ? [
+          {
+            path,
+            atKey: true,
+            problem: `${problem}, and set a \`mix\` without \`cas\`, which the default includes`,
+            accepted: ["mix: { read: 1, write: 1 }"],
+          },
+        ]
+      : []),
     ...script.flatMap((entry, index) =>
       "cas" in entry ? { path: [...path, "script", index], problem } : [],
     ),
@@ -106,6 +115,26 @@ export function schemaWarnings(sections: Sections): string[] {
           `\`${path.join(".")}.readerSchema\` has no effect: no record of "${name}" can reach this service.`,
       );
   });
+}
+
+/** Describes the services that have misread or rejected records so far, for the summary of a run. */
+export function findRecordProblems({ nodes, nowUs }: Cluster): Record<"misread" | "rejected", string[]> {
+  const readers = nodes.filter(({ program }) => program.metrics?.measures?.["records-read"] !== undefined);
+  const systems = Array.from(Map.groupBy(readers, ({ spec }) => spec.group ?? "cluster"));
+  const describe = (measure: string, verb: string): string[] =>
+    systems.flatMap(([system, members]) => {
+      const names = Object.keys(members[0]!.program.metrics!.measures!);
+      const total = (name: string): number =>
+        members.reduce((sum, node) => sum + measureNode(node, nowUs)[names.indexOf(name)]!, 0);
+      const count = total(measure);
+      return count === 0
+        ? []
+        : `the \`readerSchema\` of "${system}" ${verb} ${formatNumber(count)} of ${formatNumber(total("records-read"))} records`;
+    });
+  return {
+    misread: describe("records-misread", "got wrong values from"),
+    rejected: describe("decode-errors", "rejected"),
+  };
 }
 
 /** Returns the versions that any node of a system can have as its reader's or writer's schema during a run. */

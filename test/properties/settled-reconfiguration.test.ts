@@ -212,6 +212,13 @@ const ROWS: Readonly<Record<string, Row>> = {
       "{ factor: 2, brokerSessionTimeout: 500ms, uncleanLeaderElection: false }": 0,
     },
   },
+  "backup.pointInTime": {
+    services: `${STORE}, s: { program: backup, nodes: 1, options: { source: db, archiveInterval: 100ms, $ } }`,
+    clients: load("mix: { write: 1 }, policy: { timeout: 100ms }", "db"),
+    faults: "{ at: 3s, admin: db1, command: destroy }, { at: 4s, admin: s, command: restore }",
+    // A restore fails if the archive ends before its target.
+    values: { "1s": 400, "1h": 0 },
+  },
   "failover-manager.synchronous": {
     services: MANAGED,
     clients: load("mix: { write: 1 }, policy: { timeout: 100ms }", "db"),

@@ -275,3 +275,18 @@ ${more}`,
     );
   });
 });
+
+test.each([
+  [
+    "order.v1",
+    "order.zigzag",
+    'Records misread: the `readerSchema` of "reader" got wrong values from 1 of 1 records',
+  ],
+  ["user.v1", "user.v2", 'Decode errors: the `readerSchema` of "reader" rejected 1 of 1 records'],
+  ["order.v1", "order.added", undefined],
+])("the summary reports what happens to %s when it is read as %s", (from, to, expected) => {
+  const services = `${writer(from)}\nreader: { calls: db, readerSchema: ${to} }\n${DB}`;
+  const { summary } = runOf(services, `${WRITE}\n${READ}`, SCHEMAS, "5s").result();
+  const lines = [summary, ...summary.others].map(({ title, detail }) => `${title}: ${detail}`);
+  expect(lines.find((line) => line.includes("readerSchema"))).toBe(expected);
+});

@@ -35,7 +35,7 @@ export const backupOptions = z.strictObject({
   retention: positiveDuration
     .optional()
     .describe(
-      "Age at which a backup is deleted, together with the log before the next one. The latest full backup, and any that a newer backup depends on, remain. Default: none is deleted.",
+      "Age after which a backup is deleted, together with the log before the next one. This happens when another backup completes. The latest full backup, and any that a newer backup depends on, remain. Default: none is deleted.",
     ),
   bandwidth: bandwidth
     .optional()

@@ -32,6 +32,8 @@ export interface Copy {
 export interface Load {
   readonly from: NodeId;
   readonly message: Restore;
+  /** When the transfer ends, on the monotonic clock. */
+  readonly endUs: number;
   status: "transferring" | "transferred" | "syncing" | "done";
 }
 
@@ -116,15 +118,20 @@ function onRestore(state: SingleNodeState, from: NodeId, message: Restore, ctx: 
     return ctx.send<BackupMessage>(from, { kind: "RestoreReply", id, status: "done" });
   if (id === load?.message.id && load.status === "transferred") install(state, load, ctx);
   if (id <= (load?.message.id ?? 0)) return;
-  const own = { entries: state.log.entries, length: lastIndex(state.log) };
+  // A standby's load in progress continues, and the new one starts where it ends.
+  const ongoing = load?.status === "done" || load?.message.epoch !== undefined ? undefined : load;
+  const own = ongoing?.message.log ?? { entries: state.log.entries, length: lastIndex(state.log) };
   const hasBase =
-    role === "standby" &&
+    (role === "standby" || ongoing !== undefined) &&
     haveSamePrefix(own, log, own.length) &&
     (replayBytesPerUs !== undefined || own.length >= baseLength);
   if (!hasBase) destroy(state, ctx);
   const replayBytes = (log.length - (hasBase ? own.length : baseLength)) * ctx.disk.usage().recordBytes;
-  state.load = { from, message, status: "transferring" };
-  ctx.setTimer("load", (hasBase ? 0 : baseUs) + Math.ceil(replayBytes / (replayBytesPerUs ?? Infinity)));
+  const nowUs = ctx.monotonicTime();
+  const startUs = hasBase ? Math.max(nowUs, ongoing?.endUs ?? 0) : nowUs + baseUs;
+  const endUs = startUs + Math.ceil(replayBytes / (replayBytesPerUs ?? Infinity));
+  state.load = { from, message, endUs, status: "transferring" };
+  ctx.setTimer("load", endUs - nowUs);
 }
 
 export function onLoadTimer({ load }: SingleNodeState, ctx: Context): void {

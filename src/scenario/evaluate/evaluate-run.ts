@@ -54,7 +54,7 @@ import {
   type Discards,
 } from "../metrics/recovery/recovery-evidence.ts";
 import { findSkippedChecks, findSplitSessions, runChecks } from "./run-check.ts";
-import { storageSupport } from "../programs.ts";
+import { schemaSupport, storageSupport } from "../programs.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
 import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
@@ -410,6 +410,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     largeBacklog: done && growth === undefined ? largeBacklog(cluster) : undefined,
     stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],
     storage: done ? storageSupport?.findStorageProblems(cluster, untilUs) : undefined,
+    records: scenario.document.schemas && schemaSupport?.findRecordProblems(cluster),
     controlPlaneWaits: describeControlPlaneWaits(view),
     lostUpdates: lossValue,
     lossKind,

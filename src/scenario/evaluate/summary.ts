@@ -98,6 +98,8 @@ interface RunFacts {
   /** Describes the long waits of replica sets for their control planes. */
   readonly controlPlaneWaits?: readonly string[];
   readonly storage?: StorageFindings | undefined;
+  /** One sentence for each service that misread or rejected records. */
+  readonly records?: Record<"misread" | "rejected", readonly string[]> | undefined;
   readonly discards?: readonly Discards[];
   /** For each store with a log, the number of updates that it applied more than once. */
   readonly duplicates?: readonly SystemCount[];
@@ -184,10 +186,12 @@ export function summarizeRun(facts: RunFacts): Summary {
   const ranked = [
     ifStatus("failed", checks),
     concludeLoss(facts) ?? concludeUnflushed(facts),
+    concludeEach("Records misread", facts.records?.misread, "failed"),
     ifStatus("failed", recovery),
     stopped,
     facts.isIdle !== true ? undefined : facts.hasBackgroundCalls === true ? ONLY_BACKGROUND : IDLE,
     recovery?.status === "ok" ? undefined : ifStatus("failed", requests),
+    concludeEach("Decode errors", facts.records?.rejected),
     concludeElections(facts),
     concludeTakeovers(facts),
     facts.growingBacklog === undefined

@@ -18,6 +18,14 @@ const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
     "errorRate",
     'set "errorRate" on a service or an endpoint step, or use a "reconfigure" fault to change the error rate of a service during a run',
   ],
+  [
+    "backup",
+    'add a repository under "services", such as { program: backup, nodes: 1, options: { source: db } }',
+  ],
+  ["restore", "send a command to the backup repository, such as { admin: vault, command: restore }"],
+  ["destroy", "send a command to a node of the store, such as { admin: db1, command: destroy }"],
+  ["pointInTime", 'set "pointInTime" in the options of the backup repository'],
+  ["recordSize", 'set "valueSize" on the store'],
 ]);
 
 const UPDATE_RETRY_HINT =
@@ -444,7 +452,11 @@ function customIssueToDiagnostic(
         : issue.message,
     ...(isKey ? { found: String(path.at(-1)) } : found === undefined ? foundAt(data, path) : { found }),
     ...(accepted === undefined ? {} : { accepted }),
-    ...(accepted === undefined || !isKey ? (names === undefined ? {} : { names }) : { names: accepted }),
+    ...(accepted === undefined || !isKey || hint !== undefined
+      ? names === undefined
+        ? {}
+        : { names }
+      : { names: accepted }),
     nearest: isKey
       ? findTermAlias(String(path.at(-1)), (known) => accepted?.includes(known) === true)
       : asCall(path, data),

@@ -118,7 +118,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   // Terms for client and workload settings.
   rps: ["rate", "throughput"],
   qps: ["rate", "throughput"],
-  throughput: ["rate"],
+  throughput: ["rate", "bandwidth"],
   users: ["nodes", "count", "clients"],
   distribution: ["keyDistribution", "serviceTime", "latency"],
   get: ["read"],
@@ -134,6 +134,12 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   writes: ["writerSchema"],
   schema: ["schemas", "writerSchema"],
   tag: ["number"],
+  // Terms for storage.
+  bloomfilter: ["bloomBitsPerKey"],
+  blockcache: ["cacheSize"],
+  bufferpool: ["cacheSize"],
+  sizetiered: ["tiered"],
+  records: ["dataSize"],
   // Terms for studies and prices.
   stimulus: ["faults"],
   options: ["candidates"],
@@ -155,7 +161,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   tps: ["throughput"],
   successrate: ["availability"],
   failurerate: ["error-rate"],
-  latency: ["latency mean", "serviceTime"],
+  latency: ["latency mean", "serviceTime", "readLatency"],
   responsetime: ["latency mean"],
   meanlatency: ["latency mean"],
   averagelatency: ["latency mean"],

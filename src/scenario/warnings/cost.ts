@@ -215,8 +215,14 @@ function inexactSizes(topology: Topology): string[] {
 }
 
 function unusedSizes(topology: Topology): string[] {
+  const backedUp = topology.edges.flatMap(({ from, to }) =>
+    isSystem(from) && from.program.name === "backup" ? to : [],
+  );
   const onDisk = topology.systems
-    .filter(({ settings: { storage, disk } }) => (storage ?? disk.iops ?? disk.bandwidth) !== undefined)
+    .filter((system) => {
+      const { storage, disk } = system.settings;
+      return (storage ?? disk.iops ?? disk.bandwidth) !== undefined || backedUp.includes(system);
+    })
     .map((system) => formatPath([...pathOf(ownerOf(system, topology.systems)), "valueSize"]));
   return sizePathsOf(topology)
     .filter((path) => !onDisk.includes(formatPath(path)))

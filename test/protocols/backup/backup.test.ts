@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FuzzRandom } from "../../../src/experiments/fuzz/random.ts";
-import { createRun, type Run, type RunResult } from "../../../src/scenario/index.ts";
+import { createRun, warningsOf, type Run, type RunResult } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 import { scaledRuns } from "../../thorough.ts";
 
@@ -110,6 +110,31 @@ describe("a restore", () => {
     });
     // The second retransmission is at 63.5 s, and the transfer takes 3 s.
     expect(metrics).toMatchObject({ "discarded-writes": 25, rto: 11_500 });
+  });
+
+  it("continues the load that a standby has begun", () => {
+    // The backup of 50 s has 49 MB and is complete after 24.5 s. The standby loads it until 99 s.
+    const started = start({
+      vault: "fullInterval: 50s, bandwidth: 2MB/s, standby: db2",
+      db: "nodes: 2, valueSize: 1MB",
+      faults: `{ at: 90500ms, crash: db1 }, ${restore("91s")}`,
+      users:
+        "calls: db, rate: 1/s, arrivals: constant, keyDistribution: sequential, keys: 1000, mix: { write: 1 }, policy: { preset: failover, timeout: 50ms, deadline: 200ms }",
+    });
+    started.advance();
+    expect(started.result({ omitsRecovery: true }).metrics["rto"]).toBeCloseTo(8_500, -3);
+  });
+
+  it("has no warning about valueSize, and its schedule does not delay the recovery verdict", () => {
+    const started = start({
+      vault: "archiveInterval: 1s",
+      db: "nodes: 1, valueSize: 1kB",
+      faults: disaster,
+      users: "calls: db, rate: 20/s, keys: 100, mix: { write: 1 }, policy: { timeout: 1s }",
+    });
+    started.advance();
+    expect(warningsOf(started.scenario).join()).not.toContain("valueSize");
+    expect(started.result().recovery?.kind).toBe("recovered");
   });
 
   it("continues after the repository restarts", () => {
@@ -303,4 +328,10 @@ it.each([
   ["archiveInterval: 1ms", "at least 100ms"],
 ])("rejects %s", (vault, message) => {
   expect(() => start({ vault, faults: "" })).toThrow(message);
+});
+
+it("explains how to restore if a fault is named `restore`", () => {
+  expect(() => start({ vault: "", faults: "{ at: 1s, restore: db }" })).toThrow(
+    "{ admin: vault, command: restore }",
+  );
 });

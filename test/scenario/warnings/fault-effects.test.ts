@@ -57,6 +57,7 @@ const FAULTS: readonly Record<string, unknown>[] = [
 const CALLEES: Readonly<Record<string, object>> = {
   service: { serviceTime: "1ms" },
   redis: { program: "redis" },
+  store: { program: "single-node", nodes: 1 },
   db: { program: "primary-backup", options: { failover: "managed" } },
 };
 
@@ -75,6 +76,7 @@ function baseOf(program: string): Record<string, unknown> {
     { consumer: "service" },
     { monitor: "redis" },
     { manages: "db" },
+    { source: "store", archiveInterval: "100ms" },
     {},
   ];
   const form = forms.find((one) => options.safeParse(one).success)!;
@@ -87,7 +89,11 @@ function baseOf(program: string): Record<string, unknown> {
     lightcone: 2,
     title: "T",
     services: {
-      s: { program, ...(isFlat === true ? form : { options: form }) },
+      s: {
+        program,
+        ...(isFlat === true ? form : { options: form }),
+        ...(program === "backup" && { nodes: 1 }),
+      },
       ...Object.fromEntries(callees),
     },
     ...(servesClients || callees.length > 0 ? { clients } : {}),

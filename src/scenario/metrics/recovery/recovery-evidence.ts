@@ -1674,6 +1674,8 @@ export function pendingTimer(
     if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
     // A controller reports its unfinished changes itself (see `pendingChange`).
     if (name === "reconcile") return false;
+    // Backups follow their schedule regardless of faults.
+    if (name === "backup" || name === "archive") return false;
     if (bypassed.has(node.id) && node.program.timing?.workTimers?.includes(name) === true) return false;
     return isIn(node, names) && matches(queue.scheduledAtUs[one]!, name, node);
   });
