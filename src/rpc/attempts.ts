@@ -33,7 +33,7 @@ import { failureOf, matchesFailure, recordFailure, type Failure } from "./policy
 import { recordThrottleResult } from "./policy/throttle.ts";
 import { resolve } from "./resolver.ts";
 import { chooseNode, forgetNode, nextNode, nodesOf, replicasOf, suppressesOn } from "./target.ts";
-import { traceBulkhead, traceConnectionWait } from "./waits.ts";
+import { traceBulkhead, parentSpanOf, traceConnectionWait } from "./waits.ts";
 import { outcomeOf, sendCancel, sendRequest } from "./wire.ts";
 
 /**
@@ -160,6 +160,12 @@ export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, fro
     return;
   }
   discovery.waiting.add(call.slot);
+  if (caller.ctx.recordsSpans)
+    attempt.span = caller.ctx.startSpan({
+      kind: "internal",
+      name: "DNS lookup",
+      parent: parentSpanOf(call, attempt),
+    });
   attempt.lookupSinceUs = policy.timeoutIncludesQueue ? attempt.startedUs : nowUs;
   attempt.dueUs = attempt.lookupSinceUs + attemptTimeoutUs(policy, call);
   armTimer(caller, call);
@@ -170,6 +176,7 @@ export function dispatchAttempt(caller: Caller, call: Call, attempt: Attempt): v
   const edge = edgeOf(caller, call);
   const selector = selectorOf(caller, call);
   const { retries } = call;
+  if (attempt.lookupSinceUs !== undefined && attempt.span !== NO_SPAN) caller.ctx.endSpan(attempt.span);
   const node =
     retries?.staysOnNode === true
       ? call.node
@@ -264,7 +271,10 @@ export function closeAttempt(
   leaveLayers(layers, options.policy, attempt, result, ctx.monotonicTime());
   if (attempt.awaitsConnection) caller.selector!.onWaitEnded(call, result === "rejected");
   else if (attempt.lookupSinceUs !== undefined) countNoReplica(caller, call);
-  if (attempt.number > 0) selectorOf(caller, call)?.release(call, attempt.node);
+  if (attempt.number > 0) {
+    selectorOf(caller, call)?.release(call, attempt.node);
+    ctx.endAttempt?.(attempt.node, call, attempt.number);
+  }
   if (attempt.span !== NO_SPAN) ctx.endSpan(attempt.span, spanErrorOf(result));
   if (attempt.traced !== undefined) traceBulkhead(caller, call, attempt, spanErrorOf(result));
 }

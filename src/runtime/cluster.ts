@@ -164,7 +164,9 @@ export class Cluster {
     this.spec = spec;
     this.kernel = kernel;
     this.#hasSizes = spec.nodes[0]?.sizes !== undefined;
-    this.connections = hasConnections(spec.network) ? new ConnectionTable() : undefined;
+    this.connections = hasConnections(spec.network)
+      ? new ConnectionTable(spec.network.createTransport?.(this))
+      : undefined;
     this.tags = template?.tags ?? new TagTable(spec.nodes, this.connections !== undefined);
     this.recorder = new Recorder(kernel, recording, spec);
     this.arrivals = this.recorder.arrivals;

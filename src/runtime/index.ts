@@ -11,8 +11,28 @@ export {
 export { isLightTailed, meanUs, NO_NODE, type Distribution } from "../kernel/index.ts";
 export * from "./node/clock.ts";
 export * from "./cluster.ts";
-export { connectionIdOf, willBeDropped } from "./network/connection-table.ts";
-export { connectionAssumptions } from "./network/connections.ts";
+export {
+  connectionIdOf,
+  endOf,
+  extraOf,
+  peerEnd,
+  willBeDropped,
+  type Connection,
+  type ConnectionEvent,
+  type ConnectionSpec,
+  type UnsentMessage,
+} from "./network/connection-table.ts";
+export {
+  awaitAcknowledgment,
+  closeConnection,
+  connectionAssumptions,
+  transmit,
+  tryAccept,
+} from "./network/connections.ts";
+export { dropUnsent } from "./network/disconnects.ts";
+export { scheduleSignal } from "./network/liveness.ts";
+export { isCut } from "./network/packets.ts";
+export type { Transport } from "./network/transport.ts";
 export type { Condition, Members, ReplicaPhase, ReplicaSlot, Signal, TrafficSplit } from "./node/control.ts";
 export * from "./node/disk.ts";
 export type * from "./node/device.ts";

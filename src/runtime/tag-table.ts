@@ -2,7 +2,7 @@ import type { NodeSpec } from "./node/node.ts";
 import { DISCONNECT_REASONS, type DisconnectReason } from "./program/program.ts";
 
 /**
- * Maps the names of messages, timers and disconnect reasons to the numeric `tag` of a trace record. Tag 0 means no
+ * Maps the names of messages, timers, disconnect reasons and transport events to the numeric `tag` of a trace record. Tag 0 means no
  * name.
  */
 export class TagTable {
@@ -34,7 +34,7 @@ export class TagTable {
       timerTags.push(firstTimer.get(program)!);
     }
     this.#firstReason = names.length;
-    if (hasConnections) names.push(...DISCONNECT_REASONS);
+    if (hasConnections) names.push(...DISCONNECT_REASONS, "handshake", "round-trip");
     this.names = names;
     this.timerTags = timerTags;
   }

@@ -19,6 +19,7 @@ import { valueAtPath } from "./parse/source-location.ts";
 import type * as SchemaSupport from "./schema-support.ts";
 import type * as ServiceSupport from "./service-support.ts";
 import type * as StorageSupport from "./storage-support.ts";
+import type * as TransportSupport from "./transport-support.ts";
 
 type LoadedPrograms = Readonly<Record<string, ProgramEntry>>;
 
@@ -50,6 +51,9 @@ export let storageSupport: typeof StorageSupport | undefined;
 /** Undefined until all programs have been loaded, or those of a scenario with `schemas`. */
 export let schemaSupport: typeof SchemaSupport | undefined;
 
+/** Undefined until all programs have been loaded, or those of a scenario whose connections have a `protocol`. */
+export let transportSupport: typeof TransportSupport | undefined;
+
 const STORAGE_SETTINGS = [["storage"], ["disk", "iops"], ["disk", "bandwidth"]];
 
 /** The settings that need `serviceSupport` even in a scenario without services. */
@@ -75,12 +79,14 @@ export function hasDeferredSettings(data: unknown): boolean {
  * @param selected - The programs to load. Default: all.
  * @param hasStorage - Whether to load `storageSupport`. Default: true without `selected`.
  * @param hasSchemas - Whether to load `schemaSupport`. Default: true without `selected`.
+ * @param hasTransport - Whether to load `transportSupport`. Default: true without `selected`.
  * @returns False if they were all loaded already.
  */
 export async function loadPrograms(
   selected?: readonly string[],
   hasStorage = selected === undefined,
   hasSchemas = selected === undefined,
+  hasTransport = selected === undefined,
 ): Promise<boolean> {
   const names = selected ?? Object.keys(active);
   const loaders = names
@@ -89,13 +95,17 @@ export async function loadPrograms(
   const needsSupport = serviceSupport === undefined && names.some((name) => !Object.hasOwn(protocols, name));
   const needsStorage = storageSupport === undefined && hasStorage;
   const needsSchemas = schemaSupport === undefined && hasSchemas;
-  if (loaders.length === 0 && !needsSupport && !needsStorage && !needsSchemas) return false;
-  const [modules, support, storage, schemas] = await Promise.all([
+  const needsTransport = transportSupport === undefined && hasTransport;
+  if (loaders.length === 0 && !needsTransport && !needsSupport && !needsStorage && !needsSchemas)
+    return false;
+  const [modules, support, storage, schemas, transport] = await Promise.all([
     Promise.all(loaders.map((load) => load())),
     needsSupport ? import("./service-support.ts") : undefined,
     needsStorage ? import("./storage-support.ts") : undefined,
     needsSchemas ? import("./schema-support.ts") : undefined,
+    needsTransport ? import("./transport-support.ts") : undefined,
   ]);
+  transportSupport ??= transport;
   schemaSupport ??= schemas;
   serviceSupport ??= support;
   storageSupport ??= storage;
@@ -125,8 +135,14 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
     STORAGE_SETTINGS.some((path) => valueAtPath(system, path) !== undefined),
   );
   const hasSchemas = valueAtPath(data, ["schemas"]) !== undefined;
+  const network = valueAtPath(data, ["network"]);
+  const hasTransport = [
+    network,
+    valueAtPath(network, ["clients"]),
+    ...Object.values(valueAtPath(network, ["links"]) ?? {}),
+  ].some((link) => valueAtPath(link, ["connections", "protocol"]) !== undefined);
   return areKnown
-    ? loadPrograms([...new Set([...names, ...implicit])], hasStorage, hasSchemas)
+    ? loadPrograms([...new Set([...names, ...implicit])], hasStorage, hasSchemas, hasTransport)
     : loadPrograms();
 }
 

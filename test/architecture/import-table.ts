@@ -21,6 +21,7 @@ const belowScenario = [
   "rpc",
   "storage",
   "schemas",
+  "transport",
   ...programs,
   "checkers",
 ];
@@ -43,6 +44,7 @@ const table: Record<string, Layer> = {
   metrics: { layers: ["base", "kernel", "runtime", "history"], packages: [] },
   storage: { layers: ["base", "kernel", "runtime"], packages: ["zod"] },
   schemas: { layers: ["base", "runtime"], packages: ["zod"] },
+  transport: { layers: ["base", "runtime"], packages: ["zod"] },
   rpc: { layers: ["base", "runtime"], packages: ["zod"] },
   protocols: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
   services: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },

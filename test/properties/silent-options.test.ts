@@ -32,6 +32,10 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   // These change the timestamps in every message, but no decision.
   clocks: ["clock"],
   quorum: ["versions"],
+  // A working connection that carries no streams is replaced without a delay.
+  "tcp connections": ["maxAge"],
+  // The only valid version is the default.
+  "http3 connections": ["tls"],
 };
 
 /** Options that define the scenario's structure or select a preset. */
@@ -136,6 +140,12 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
     }),
     [...S, "endpoints", "e"],
   ],
+  ...Object.fromEntries(
+    ["tcp", "http1.1", "http2", "http3"].map((protocol) => [
+      `${protocol} connections`,
+      [{ ...scenarioOf(BACKEND), network: { connections: { protocol } } }, ["network", "connections"]],
+    ]),
+  ),
   "load-balancer": [scenarioOf({ program: "load-balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   pooler: [scenarioOf({ program: "pooler", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   registry: [

@@ -16,6 +16,7 @@ import { discovery } from "./discovery.ts";
 import { replicaSets } from "./replica-sets.ts";
 import { schemas } from "./schemas.ts";
 import { shards } from "./shards.ts";
+import { transport } from "./transport.ts";
 import { routes } from "./routes.ts";
 import { storage } from "./storage.ts";
 import { retries } from "./retries.ts";
@@ -41,6 +42,7 @@ const experiments = [
   ...shards,
   ...routes,
   ...schemas,
+  ...transport,
   ...cost,
   ...storage,
 ];

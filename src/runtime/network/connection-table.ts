@@ -2,6 +2,7 @@ import { createFifo, fifoLength, type Fifo } from "../../base/index.ts";
 import { NO_CAUSE, type EventFields } from "../../kernel/index.ts";
 import { DropReason } from "./network.ts";
 import type { Message, NodeId } from "../program/program.ts";
+import type { Transport } from "./transport.ts";
 
 /** Settings of the connections over a link. */
 export interface ConnectionSpec {
@@ -19,6 +20,8 @@ export interface ConnectionSpec {
   readonly idleTimeoutUs?: number | undefined;
   /** Whether a caller closes the connection when a request on it times out. */
   readonly closeOnTimeout?: boolean | undefined;
+  /** If set, the run's `Transport` carries the messages. Only it reads these settings. */
+  readonly transport?: object;
 }
 
 /** A message that a process has sent, and that waits there for space in its peer's receive buffer. */
@@ -132,6 +135,7 @@ export function dropReasonOf(extra: number): number {
 export interface ConnectionsCheckpoint {
   readonly count: number;
   readonly connections: readonly Connection[];
+  readonly transport: unknown;
 }
 
 /**
@@ -147,6 +151,12 @@ export class ConnectionTable {
   size = 0;
   /** The number of unsent messages at all open ends. */
   unsentCount = 0;
+  /** Undefined if no link has a `protocol`. */
+  readonly transport: Transport | undefined;
+
+  constructor(transport?: Transport) {
+    this.transport = transport;
+  }
 
   /** Returns the connection to `peer` that `node` considers open, if any. */
   at(node: NodeId, peer: NodeId): Connection | undefined {
@@ -193,6 +203,7 @@ export class ConnectionTable {
   close(connection: Connection, node: NodeId): void {
     endOf(connection, node).isOpen = false;
     if (this.#open[node]!.delete(peerEnd(connection, node).node)) this.size--;
+    this.transport?.onClose(connection, node);
   }
 
   checkpoint(): ConnectionsCheckpoint {
@@ -203,10 +214,11 @@ export class ConnectionTable {
         if (dialer.node === node || !dialer.isOpen) connections.push(copyOf(connection));
       }
     });
-    return { count: this.#count, connections };
+    return { count: this.#count, connections, transport: this.transport?.checkpoint() };
   }
 
-  restore({ count, connections }: ConnectionsCheckpoint): void {
+  restore({ count, connections, transport }: ConnectionsCheckpoint): void {
+    this.transport?.restore(transport);
     this.#count = count;
     for (const connection of connections.map(copyOf))
       for (const { node, isOpen } of connection.ends) if (isOpen) this.#put(connection, node);

@@ -20,7 +20,7 @@ import type { Message, NodeId } from "../program/program.ts";
 /**
  * Delivers messages over TCP-like connections: in order and without duplicates, with packet loss appearing as delay.
  *
- * The model omits the handshake round trip, congestion control, and acknowledgments as separate packets. If
+ * Handshakes and congestion control require a `Transport`. Acknowledgments are not separate packets. If
  * one direction is cut, nothing passes in either direction, because acknowledgments cannot get back.
  */
 
@@ -29,7 +29,7 @@ export { closeAfterTimeout, closeAll, closeConnection, deliverDisconnect } from 
 /** Returns the model assumptions that the web app lists for a run with connections. */
 export const connectionAssumptions = (): readonly string[] => [
   "Messages on a connection arrive in order, and a lost message is retransmitted after a timeout that doubles each time. Other messages may be reordered unless the link is FIFO.",
-  "Opening a connection takes no extra round trip. Two nodes share one connection. There is no routing or congestion control.",
+  "Without a `protocol`, two nodes share one connection, which has no handshake or congestion control. There is no routing.",
   "While one direction of a link is cut, its connection is blocked in both directions.",
   "A process acknowledges a message as soon as it receives it. A connection times out only if a sent message or a keepalive ping is not acknowledged.",
   "The operating system of a crashed node keeps running: it refuses new connections and notifies connected peers. To model a power failure, isolate the node before it crashes.",
@@ -50,6 +50,10 @@ export function sendConnected(
   const end = endOf(connection, from);
   const unsent = { tag, sizeBytes, cause: cluster.kernel.current, message };
   end.activeUs = cluster.nowUs;
+  if (spec.transport !== undefined) {
+    table.transport!.send(connection, from, unsent);
+    return;
+  }
   if (end.unsent === undefined && fits(spec, end.bufferedBytes, sizeBytes)) {
     transmit(cluster, spec, connection, from, unsent);
     return;
@@ -85,16 +89,28 @@ function fits(
   return bufferedBytes <= 0 || bufferedBytes + sizeBytes <= receiveBufferBytes;
 }
 
-function transmit(
+/** Sends a message as one packet. */
+export function transmit(
   cluster: Cluster,
-  { timeoutUs, receiveBufferBytes }: ConnectionSpec,
+  spec: ConnectionSpec,
   connection: Connection,
   from: NodeId,
   { tag, sizeBytes, cause, message }: UnsentMessage,
 ): void {
-  const end = endOf(connection, from);
   sendPacket(cluster, connection, from, EventKind.deliver, tag, cause, message, sizeBytes);
-  if (receiveBufferBytes !== undefined) end.bufferedBytes += sizeBytes;
+  if (spec.receiveBufferBytes !== undefined) endOf(connection, from).bufferedBytes += sizeBytes;
+  awaitAcknowledgment(cluster, spec, connection, from, cause);
+}
+
+/** Counts a message that the event `cause` has sent as unacknowledged, and starts the connection's timeout. */
+export function awaitAcknowledgment(
+  cluster: Cluster,
+  { timeoutUs }: ConnectionSpec,
+  connection: Connection,
+  from: NodeId,
+  cause: number,
+): void {
+  const end = endOf(connection, from);
   end.lastCause = cause;
   if (end.unacknowledged++ > 0) return;
   end.silentSinceUs = cluster.nowUs;
@@ -117,6 +133,7 @@ export function acknowledge(
   const { network, nowUs } = cluster;
   const connection = table.at(from, to);
   if (connection?.id !== connectionIdOf(extra)) return;
+  table.transport?.onDelivered(connection, from, message);
   const end = endOf(connection, from);
   end.unacknowledged--;
   end.silentSinceUs = nowUs;
@@ -168,6 +185,10 @@ export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: 
  */
 function tryDisconnect(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   const signal = packet.payload as Signal | undefined;
+  if (signal?.kind === "transport") {
+    table.transport!.onSignal(packet);
+    return false;
+  }
   const connection = table.ofPacket(packet.node, packet.peer, packet.extra);
   if (connection === undefined) return false;
   const { isOpen } = endOf(connection, packet.node);
@@ -191,10 +212,10 @@ function tryDisconnect(cluster: Cluster, table: ConnectionTable, packet: Connect
 }
 
 /**
- * Returns true if a message is accepted for delivery. If its destination is down or no longer has the connection, the
+ * Returns true if a message or a handshake packet is accepted. If its destination is down or no longer has the connection, the
  * message is dropped and the sender is notified.
  */
-function tryAccept(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
+export function tryAccept(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   const { node: to, peer: from, cause } = packet;
   const receiverConnection = table.at(to, from);
   const connection = table.ofPacket(packet.node, packet.peer, packet.extra);
@@ -233,9 +254,9 @@ function deliverDisconnectFirst(cluster: Cluster, old: Connection, packet: Conne
 
 function drop(
   cluster: Cluster,
-  { node, peer, tag, cause, payload }: ConnectionEvent,
+  { kind, node, peer, tag, cause, payload }: ConnectionEvent,
   outcome: EventKind,
 ): false {
-  recordMessageOutcome(cluster, outcome, node, peer, tag, cause, payload);
+  if (kind === EventKind.deliver) recordMessageOutcome(cluster, outcome, node, peer, tag, cause, payload);
   return false;
 }

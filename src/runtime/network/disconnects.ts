@@ -1,6 +1,6 @@
 import { dequeue } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
-import { endOf, connectionIdOf, peerEnd, type Connection } from "./connection-table.ts";
+import { endOf, connectionIdOf, peerEnd, type Connection, type UnsentMessage } from "./connection-table.ts";
 import { DropReason } from "./network.ts";
 import { sendPacket } from "./packets.ts";
 import { EventKind } from "../event-kind.ts";
@@ -17,6 +17,7 @@ import type { DisconnectReason, NodeId } from "../program/program.ts";
 
 /** Closes all connections of a node that was killed, and notifies the peers in ID order. */
 export function closeAll(cluster: Cluster, node: Node): void {
+  cluster.connections?.transport?.onCrash(node.id);
   for (const connection of cluster.connections?.allAt(node.id) ?? []) {
     closeEnd(cluster, connection, node.id);
     notifyPeerOfClose(cluster, connection, node.id, "closed", cluster.kernel.current);
@@ -24,28 +25,24 @@ export function closeAll(cluster: Cluster, node: Node): void {
 }
 
 /** Closes a node's end of a connection. Its unsent messages are lost. */
-export function closeEnd(
-  { connections, kernel: { queue } }: Cluster,
-  connection: Connection,
-  node: NodeId,
-): void {
+export function closeEnd(cluster: Cluster, connection: Connection, node: NodeId): void {
   const end = endOf(connection, node);
-  const { node: peer } = peerEnd(connection, node);
   for (let one = end.unsent && dequeue(end.unsent); one !== undefined; one = dequeue(end.unsent!)) {
-    queue.schedule(
-      queue.nowUs,
-      EventKind.deliver,
-      peer,
-      node,
-      one.tag,
-      DropReason.closed,
-      one.cause,
-      one.message,
-    );
-    connections!.unsentCount--;
+    dropUnsent(cluster, node, peerEnd(connection, node).node, one);
+    cluster.connections!.unsentCount--;
   }
   end.unsent = undefined;
-  connections!.close(connection, node);
+  cluster.connections!.close(connection, node);
+}
+
+/** Records a message that was never sent completely as dropped. */
+export function dropUnsent(
+  { kernel: { queue } }: Cluster,
+  from: NodeId,
+  to: NodeId,
+  { tag, cause, message }: UnsentMessage,
+): void {
+  queue.schedule(queue.nowUs, EventKind.deliver, to, from, tag, DropReason.closed, cause, message);
 }
 
 /** Implements `Context.closeAfterTimeout`. */

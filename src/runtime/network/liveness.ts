@@ -20,6 +20,7 @@ import { isCut, sendPacket } from "./packets.ts";
 /** A timer or control packet of a connection. It is a `disconnect` event, which is recorded only if it closes the connection. */
 export type Signal =
   | { readonly kind: "timeout" | "keepalive" | "ping" | "pong" | "maxAge" | "idleTimeout" | "superseded" }
+  | { readonly kind: "transport" }
   | { readonly kind: "ping-timeout"; readonly sentUs: number }
   | { readonly kind: "window-update"; readonly bytes: number };
 

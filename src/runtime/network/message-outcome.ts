@@ -2,6 +2,7 @@ import { pushTo, valuesOf, withFields } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
 import type { ClientReply, ClientRequest, Message, NodeId } from "../program/program.ts";
+import type { UnsentMessage } from "./connection-table.ts";
 
 /** Records the outcome of a message: delivered, or dropped with a cause. */
 export function recordMessageOutcome(
@@ -114,18 +115,20 @@ export function pendingMessages({ kernel: { queue }, nodes, connections }: Clust
           isQueued: true,
           payload,
         });
+  const addUnsent = (from: NodeId, to: NodeId, { tag, cause, message: payload }: UnsentMessage): number =>
+    pending.push({
+      from,
+      to,
+      tag,
+      cause,
+      dueUs: queue.nowUs,
+      arrivalUs: queue.nowUs,
+      isQueued: false,
+      payload,
+    });
   for (const [{ node: from, unsent }, to] of connections?.backlogs() ?? [])
-    for (const { tag, cause, message: payload } of unsent!.items.slice(unsent!.head))
-      pending.push({
-        from,
-        to,
-        tag,
-        cause,
-        dueUs: queue.nowUs,
-        arrivalUs: queue.nowUs,
-        isQueued: false,
-        payload,
-      });
+    for (const one of unsent!.items.slice(unsent!.head)) addUnsent(from, to, one);
+  for (const one of connections?.transport?.unsent() ?? []) addUnsent(...one);
   return pending.sort((a, b) => a.cause - b.cause || a.to - b.to || a.dueUs - b.dueUs || a.tag - b.tag);
 }
 

@@ -8,6 +8,8 @@ import {
 import type { Connection, ConnectionSpec } from "./connection-table.ts";
 import { hasLink, linksAcross, type LinkSet } from "./link-set.ts";
 import type { NodeId } from "../program/program.ts";
+import type { Transport } from "./transport.ts";
+import type { Cluster } from "../cluster.ts";
 
 /** The behavior of a link without faults. */
 export interface LinkSpec {
@@ -40,6 +42,8 @@ export interface NetworkSpec {
     readonly to: readonly NodeId[];
     readonly link: Partial<LinkSpec>;
   }[];
+  /** Set if any link has a `protocol`. */
+  readonly createTransport?: (cluster: Cluster) => Transport;
 }
 
 /** Returns true if any link uses connections. */
@@ -236,6 +240,11 @@ export class Network {
   /** Returns the connection settings between two nodes, or undefined if the link does not use connections. */
   connectionOf(from: NodeId, to: NodeId): ConnectionSpec | undefined {
     return from === to ? undefined : this.#linkOf(from, to).spec.connections;
+  }
+
+  /** Returns a link's settings, and its probability of loss under the active faults. */
+  stateOf(from: NodeId, to: NodeId): { readonly spec: LinkSpec; readonly loss: number } {
+    return this.#linkOf(from, to);
   }
 
   /**

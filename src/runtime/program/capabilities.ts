@@ -36,6 +36,12 @@ export interface NetworkCapability<S, M> {
    */
   onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
   /**
+   * Runs the server's part of a TLS handshake, which needs `workUs` microseconds of CPU time, on the program's cores.
+   * Returns true if it will call `Context.finishHandshake` with the positive `token`, and false if its cores are
+   * unlimited. Without this hook, a node computes one handshake at a time.
+   */
+  onHandshake?(state: S, workUs: number, token: number, ctx: Context): boolean;
+  /**
    * Called when the member list of any replica set changes (see `Context.membersOf`). A paused node is told when it
    * resumes.
    */

@@ -179,6 +179,14 @@ export class NodeContext implements Context {
     return closeAfterTimeout(this.#cluster, this.self, peer);
   }
 
+  endAttempt(peer: NodeId, call: Pick<ClientRequest, "session" | "id">, attempt: number): void {
+    this.#cluster.connections?.transport?.endAttempt(this.self, peer, call, attempt);
+  }
+
+  finishHandshake(token: number): void {
+    this.#cluster.connections!.transport!.finishHandshake(token);
+  }
+
   respond(to: NodeId, response: ClientResponse): void {
     if (!OUTCOMES.includes(response.outcome))
       throw new BugError(

@@ -249,6 +249,13 @@ export interface Context {
    * true. `onDisconnect` is not called, so the caller must fail its other requests to that peer.
    */
   closeAfterTimeout?(peer: NodeId): boolean;
+  /**
+   * Reports that the caller no longer waits for an attempt. If its response has not arrived, HTTP/1.1 closes its
+   * connection, and HTTP/2 and HTTP/3 reset its stream.
+   */
+  endAttempt?(peer: NodeId, call: Pick<ClientRequest, "session" | "id">, attempt: number): void;
+  /** Reports that the work that `NetworkCapability.onHandshake` started is done. */
+  finishHandshake?(token: number): void;
   /** Closes the connection to `peer`, if there is one, so that the next message dials again. `onDisconnect` is not called. */
   closeConnection?(peer: NodeId): void;
   /** Responds to a client's request. See `ClientResponse`. */

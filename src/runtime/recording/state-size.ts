@@ -121,7 +121,10 @@ export function pendingBytes({
   return (
     kernel.queue.count * EVENT_BYTES +
     network.pairCount * LINK_BYTES +
-    (connections === undefined ? 0 : connections.size + connections.unsentCount) * CONNECTION_BYTES +
+    (connections === undefined
+      ? 0
+      : connections.size + connections.unsentCount + (connections.transport?.size ?? 0)) *
+      CONNECTION_BYTES +
     (servers?.count ?? 0) * REQUEST_BYTES +
     (calls?.histogramCount ?? 0) * HISTOGRAM_BYTES
   );

@@ -1,5 +1,6 @@
 import { NO_NODE, type LinkSpec, type NetworkSpec, type NodeId } from "../../runtime/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
+import { transportSupport } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import {
   clientGroupsOf,
@@ -24,6 +25,7 @@ export function networkOf(scenario: Scenario): NetworkSpec {
   return {
     defaults: toLink(scenario.document.network) as LinkSpec,
     overrides: linkOverrides(scenario).map(({ from, to, link }) => ({ from, to, link: toLink(link) })),
+    ...transportSupport?.transportOf(scenario.document.network),
   };
 }
 
@@ -120,5 +122,6 @@ function toConnectionSpec(
     maxAgeUs: maxAge,
     idleTimeoutUs: idleTimeout,
     closeOnTimeout,
+    ...transportSupport?.linkTransportOf(settings),
   };
 }

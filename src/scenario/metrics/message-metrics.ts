@@ -1,4 +1,4 @@
-import { EventKind, type Cluster } from "../../runtime/index.ts";
+import { EventKind, type Cluster, type Transport } from "../../runtime/index.ts";
 import type { Metric } from "./metric.ts";
 
 const DROPS: readonly (readonly [name: string, kind: EventKind, says: string])[] = [
@@ -26,11 +26,26 @@ export const messageMetrics: readonly Metric[] = [
   ...DROPS.map(([name, kind, description]) =>
     counter(`network-dropped ${name}`, `Messages dropped ${description}.`, ({ arrivals }) => arrivals[kind]!),
   ),
+  handshakeCounter(
+    "handshakes",
+    "Connections that clients began to open. Requires `connections.protocol`.",
+    "handshakes",
+  ),
+  handshakeCounter("handshakes-resumed", "Handshakes that resumed a TLS session.", "resumptions"),
   counter("events", "Number of events in the run.", (cluster) => cluster.events),
 ];
 
 function counter(name: string, description: string, count: (cluster: Cluster) => number): Metric {
   return { name, unit: "", description, hasWindow: false, compute: ({ cluster }) => count(cluster) };
+}
+
+function handshakeCounter(name: string, description: string, key: keyof Transport["counts"]): Metric {
+  return {
+    ...counter(name, description, () => 0),
+    compute: ({ cluster }) => cluster.connections?.transport?.counts[key] ?? null,
+    whyUnknown: ({ cluster }) =>
+      cluster.connections?.transport === undefined ? "no link has a `connections.protocol`" : undefined,
+  };
 }
 
 function countDelivered({ arrivals }: Cluster): number {

@@ -20,7 +20,7 @@ import { loadedWorkloads } from "../compile/workload.ts";
 import { CONTROLLER_PROGRAM, RULE_PROGRAM, type ruleSchema } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { drift, faultSchemasFor, nemesisSchema } from "./fault-schema.ts";
-import { programs, schemaSupport, serviceSupport, storageSupport } from "../programs.ts";
+import { programs, schemaSupport, serviceSupport, storageSupport, transportSupport } from "../programs.ts";
 import { DEFAULT_PROGRAM, ROUTER_PROGRAM } from "../../services/index.ts";
 
 /** The maximum number of replicas, and of client nodes. Both together must fit the kernel's 16-bit node IDs. */
@@ -80,7 +80,7 @@ const periodicInterval = duration.refine((us) => us >= 100_000, "the duration mu
  * The `connections` setting. It is separate from `link` because connections are bidirectional, so a directed link
  * cannot configure them.
  */
-const connections = {
+const connectionsField = () => ({
   connections: z
     .strictObject({
       timeout: positiveDuration
@@ -119,12 +119,15 @@ const connections = {
         .describe(
           "Whether a caller closes a connection when a request on it times out, as in HTTP/1.1. By default it stays open, as in HTTP/2.",
         ),
+      // Until these keys are loaded, they are unknown. The web app then loads all programs, and tries again.
+      ...(transportSupport?.transportFields as NonNullable<typeof transportSupport>["transportFields"]),
     })
     .optional()
     .describe(
       "TCP-like connections: messages arrive in order, and lost messages are retransmitted. A crashed process refuses connections, and a paused one does not respond. Without this key, each message is sent independently.",
     ),
-};
+});
+type ConnectionsField = ReturnType<typeof connectionsField>;
 
 const linkEndName = z
   .string()
@@ -135,7 +138,7 @@ const linkEnd = z
   .transform((value) => (typeof value === "string" ? [value] : value));
 const linkEnds =
   "nodes, regions, versions or zones of replica sets (`shop.v2`, `zone.a`), `replicas`, `clients` or `all` (replicas and clients)";
-const linkForms = {
+const linkForms = (connections: ConnectionsField) => ({
   from: z.strictObject({
     from: linkEnd.describe(`The sending end of the links: ${linkEnds}.`),
     to: linkEnd.describe(`The receiving end of the links: ${linkEnds}.`),
@@ -153,35 +156,36 @@ const linkForms = {
     ...linkOverrides,
     ...connections,
   }),
-};
-
-const network = z.strictObject({
-  ...link,
-  latency: link.latency.prefault("1ms"),
-  latencyByMessage: link.latencyByMessage.optional(),
-  loss: link.loss.prefault(0),
-  duplicate: link.duplicate.prefault(0),
-  reorder: link.reorder.prefault(0),
-  reorderDelay: link.reorderDelay.prefault("exponential(10ms)"),
-  fifo: link.fifo.default(false),
-  bandwidth: link.bandwidth.optional(),
-  buffer: link.buffer.optional(),
-  ...connections,
-  clients: z
-    .strictObject({ ...linkOverrides, ...connections })
-    .optional()
-    .describe("Overrides for the links between clients and replicas."),
-  regions: z
-    .record(name, names)
-    .default({})
-    .describe(
-      "Named groups of nodes. A region can be used wherever several nodes can be named: in links, faults, metrics, `initiallyDown`, `clocks`, `cpuPerEvent`, `nodeOptions`, `weights` and `overrides`. In a region, a system or client group stands for all of its nodes.",
-    ),
-  links: z
-    .array(keyedUnion("a link", linkForms))
-    .default([])
-    .describe("Overrides for specific links. Later entries take precedence."),
 });
+
+const networkSchema = (connections: ConnectionsField) =>
+  z.strictObject({
+    ...link,
+    latency: link.latency.prefault("1ms"),
+    latencyByMessage: link.latencyByMessage.optional(),
+    loss: link.loss.prefault(0),
+    duplicate: link.duplicate.prefault(0),
+    reorder: link.reorder.prefault(0),
+    reorderDelay: link.reorderDelay.prefault("exponential(10ms)"),
+    fifo: link.fifo.default(false),
+    bandwidth: link.bandwidth.optional(),
+    buffer: link.buffer.optional(),
+    ...connections,
+    clients: z
+      .strictObject({ ...linkOverrides, ...connections })
+      .optional()
+      .describe("Overrides for the links between clients and replicas."),
+    regions: z
+      .record(name, names)
+      .default({})
+      .describe(
+        "Named groups of nodes. A region can be used wherever several nodes can be named: in links, faults, metrics, `initiallyDown`, `clocks`, `cpuPerEvent`, `nodeOptions`, `weights` and `overrides`. In a region, a system or client group stands for all of its nodes.",
+      ),
+    links: z
+      .array(keyedUnion("a link", linkForms(connections)))
+      .default([])
+      .describe("Overrides for specific links. Later entries take precedence."),
+  });
 
 const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
@@ -662,7 +666,9 @@ const sectionsFor = (known: Registries) => ({
   schemas: onceLoaded(schemaSupport?.schemasSchema)
     .optional()
     .describe("Record types and their versions, by name. See [Schemas](schemas.md)."),
-  network: network.prefault({}).describe("Behavior of the links between nodes in the absence of faults."),
+  network: networkSchema(connectionsField())
+    .prefault({})
+    .describe("Behavior of the links between nodes in the absence of faults."),
   workload: z
     .discriminatedUnion("kind", known.workloads.map(({ schema }) => schema) as unknown as [WorkloadForm])
     .optional()

@@ -24,7 +24,7 @@ import {
 } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
-import { programs, schemaSupport, serviceSupport, storageSupport } from "../programs.ts";
+import { programs, schemaSupport, serviceSupport, storageSupport, transportSupport } from "../programs.ts";
 import type { ResolvedNames } from "../parse/resolve-names.ts";
 
 /** Performs the validation that the schema cannot, such as of node names and times. Includes the errors of `resolveNames`. */
@@ -40,6 +40,7 @@ export function checkNames(sections: Sections, yaml: DataToValidate, resolved: R
     ...checkPrices(sections, nodes, yaml),
     ...nodes.systems.flatMap((system) => storageSupport?.checkStorage(system) ?? []),
     ...(schemaSupport?.checkSchemas(sections) ?? []),
+    ...(transportSupport?.checkTransport(sections) ?? []),
     ...checkWorkloads(sections, nodes),
     ...(serviceSupport?.checkDiscovery(sections, nodes) ?? []),
     ...checkSharedClients(sections, nodes),

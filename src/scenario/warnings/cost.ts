@@ -15,7 +15,9 @@ export function costWarnings(topology: Topology): string[] {
   const hasTrafficPrice = (prices.crossZoneGB ?? prices.crossRegionGB) !== undefined;
   const limitsBytes = [network, network.clients ?? {}, ...network.links].some(
     (link) =>
-      (valueAtPath(link, ["bandwidth"]) ?? valueAtPath(link, ["connections", "receiveBuffer"])) !== undefined,
+      (valueAtPath(link, ["bandwidth"]) ??
+        valueAtPath(link, ["connections", "receiveBuffer"]) ??
+        valueAtPath(link, ["connections", "protocol"])) !== undefined,
   );
   return [
     ...replicaWarnings(prices, topology),

@@ -2,6 +2,7 @@
  * Finds the settings, such as a timeout or a `maxInFlight` limit, that a scenario configures but that a run never
  * triggered. Another seed or load may trigger them.
  */
+import { transportSupport } from "../programs.ts";
 import { isRecord, reachable, valuesOf } from "../../base/index.ts";
 import {
   untriggeredOptions,
@@ -210,6 +211,7 @@ function untriggeredConnectionSettings(topology: Topology, { network }: Cluster)
     maxAge: "never reached",
     idleTimeout: "never expired",
     closeOnTimeout: "closed no connection",
+    ...transportSupport?.UNTRIGGERED,
   });
   return linksOf(topology).flatMap(([link]) =>
     findings.flatMap(([key, evidence]) => {

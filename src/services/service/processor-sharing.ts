@@ -39,6 +39,7 @@ interface WeightClass {
 }
 
 interface RunningJob {
+  /** Negative for a TLS handshake, which cannot be canceled and is therefore not in `active`. */
   readonly handle: number;
   /**
    * The request's sequence number: 1 for the first request that `addWork` added, and so on. It breaks ties in `doneAt`,
@@ -89,7 +90,7 @@ export function addWork(
   const index = sharing.weightClasses.findIndex((weightClass) => weightClass.weight === weight);
   const share = sharing.weightClasses[index]!;
   const sequence = ++sharing.added;
-  sharing.active[handle] = { sequence, classIndex: index };
+  if (handle >= 0) sharing.active[handle] = { sequence, classIndex: index };
   share.count++;
   pushOnHeap(share.inService, { handle, sequence, doneAt: share.virtualTimeUs + workUs }, isSooner);
   armTimer(sharing, options, nowUs, ctx);
@@ -103,7 +104,7 @@ export function cancelWork(
   ctx: Context,
 ): void {
   const nowUs = advance(sharing, options, ctx);
-  remove(sharing, handle);
+  remove(sharing, sharing.weightClasses[sharing.active[handle]!.classIndex]!, handle);
   armTimer(sharing, options, nowUs, ctx);
 }
 
@@ -129,10 +130,11 @@ export function takeCompleted(
   ctx: Context,
 ): number | undefined {
   const nowUs = advance(sharing, options, ctx);
-  for (const { inService, virtualTimeUs } of sharing.weightClasses) {
+  for (const weightClass of sharing.weightClasses) {
+    const { inService, virtualTimeUs } = weightClass;
     const [first] = inService;
     if (first === undefined || first.doneAt > virtualTimeUs + TOLERANCE_US) continue;
-    remove(sharing, first.handle);
+    remove(sharing, weightClass, first.handle);
     return first.handle;
   }
   armTimer(sharing, options, nowUs, ctx);
@@ -142,12 +144,16 @@ export function takeCompleted(
 /** The tolerance for accumulated floating-point error, in microseconds. */
 const TOLERANCE_US = 1e-3;
 
-function remove({ weightClasses, active }: ProcessorSharing, handle: number): void {
-  const weightClass = weightClasses[active[handle]!.classIndex]!;
+function remove({ active }: ProcessorSharing, weightClass: WeightClass, handle: number): void {
   const { inService } = weightClass;
-  active[handle] = undefined;
+  if (handle < 0) popFromHeap(inService, isSooner);
+  else active[handle] = undefined;
   weightClass.count--;
-  while (inService.length > 0 && active[inService[0]!.handle]?.sequence !== inService[0]!.sequence)
+  while (
+    inService.length > 0 &&
+    inService[0]!.handle >= 0 &&
+    active[inService[0]!.handle]?.sequence !== inService[0]!.sequence
+  )
     popFromHeap(inService, isSooner);
   // When the last request of this weight leaves, restart virtual time at 0, so that it does not grow large and lose
   // floating-point precision.

@@ -19,7 +19,14 @@ import {
   serviceCalls,
   serviceEndpoints,
 } from "./calls.ts";
-import { enableProcessorSharing, onPause, resampleServiceTimes, startProcess } from "./work.ts";
+import {
+  beginHandshake,
+  endHandshake,
+  enableProcessorSharing,
+  onPause,
+  resampleServiceTimes,
+  startProcess,
+} from "./work.ts";
 import {
   LEASE_NOTES,
   LEASE_TIMERS,
@@ -268,6 +275,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       onDisconnect(execution, peer, reason);
       settle(execution);
     },
+    onHandshake: beginHandshake,
   },
   admin: {
     commands: ["purge", "cancel"],
@@ -507,8 +515,10 @@ function onProgress(execution: Execution): void {
     let handle = takeCompleted(processorSharing!, options, ctx);
     handle !== undefined;
     handle = takeCompleted(processorSharing!, options, ctx)
-  )
-    onWorkDone(execution, handle);
+  ) {
+    if (handle < 0) endHandshake(state, handle, ctx);
+    else onWorkDone(execution, handle);
+  }
 }
 
 function describeService(state: ServiceState, names: NodeNames, nowUs: number): NodeDescription {

@@ -42,6 +42,22 @@ export function beginWork(execution: Execution, task: Task): void {
   ctx.setTimer("work", workUs, task.handle);
 }
 
+/** Implements `NetworkCapability.onHandshake`. A handshake shares the cores with the requests, but takes no slot. */
+export function beginHandshake(state: ServiceState, workUs: number, token: number, ctx: Context): boolean {
+  const { options } = state;
+  if (options.cores === undefined) return false;
+  addWork(enableProcessorSharing(state, ctx), options, -token, 1, workUs, ctx);
+  changeRunning(state, 1, ctx.monotonicTime());
+  state.hadWork = true;
+  state.hadSharedCore ||= state.running > options.cores;
+  return true;
+}
+
+export function endHandshake(state: ServiceState, handle: number, ctx: Context): void {
+  changeRunning(state, -1, ctx.monotonicTime());
+  ctx.finishHandshake!(-handle);
+}
+
 function workStepOf({ plan }: ServiceState, { frame }: Task): StepOf<"work"> {
   return plan.steps[frame.step] as StepOf<"work">;
 }

@@ -1,0 +1,8 @@
+export {
+  resolveOptions,
+  transportFields,
+  transportProblems,
+  UNTRIGGERED,
+  type TransportSettings,
+} from "./options.ts";
+export { createTransport } from "./transport.ts";

@@ -1,0 +1,384 @@
+/** Expected times are counted by hand, in round trips of 100 ms. */
+import { describe, expect, test } from "vitest";
+import { formatInputError, valuesOf } from "../../src/base/index.ts";
+import { createRun, parseScenario, untriggeredSettings, warningsOf } from "../../src/scenario/index.ts";
+import { RunData, createSession } from "../../src/session/index.ts";
+import { open } from "../scenario/open.ts";
+
+interface Setup {
+  readonly connections: string;
+  readonly server?: string;
+  /** The times at which the client sends a read, in milliseconds. */
+  readonly at?: readonly number[];
+  readonly clients?: string;
+  readonly policy?: string;
+  readonly link?: string;
+  readonly faults?: string;
+}
+
+function textOf({
+  connections,
+  server = "serviceTime: 0",
+  at = [0],
+  clients,
+  policy = "",
+  link = "",
+  faults = "",
+}: Setup): string {
+  const script = at.map((ms) => `{ at: ${ms}ms, client: c1, read: x }`).join(", ");
+  return `lightcone: 2
+title: T
+services:
+  s: { concurrency: 1000, ${server} }
+clients:
+  ${clients ?? `c: { calls: s, count: 1, rate: 1/s, maxOperations: 1, from: 100s, script: [${script}], policy: { ${policy} } }`}
+network:
+  latency: 50ms
+  connections: { ${connections} }
+  ${link}
+faults: [${faults}]
+run: { until: 60s }
+checks: []
+metrics: [handshakes, handshakes-resumed, cpu-utilization]
+`;
+}
+
+/** Returns the time in milliseconds and the error of each completed request, in order of completion. */
+function simulate(setup: Setup) {
+  const run = createRun(open(textOf(setup)));
+  run.advance();
+  const ends = valuesOf(run.cluster.history).filter(({ type }) => type !== "invoke");
+  return {
+    ms: ends.map(({ timeUs }) => timeUs / 1000),
+    errors: ends.map(({ error }) => error ?? "ok"),
+    metrics: run.result({ omitsRecovery: true }).metrics,
+    run,
+  };
+}
+
+const burst = (count: number, ms = 0): number[] => new Array<number>(count).fill(ms);
+
+describe("HTTP/1.1", () => {
+  test("opens a connection per concurrent request, and reuses them", () => {
+    const { ms, metrics } = simulate({ connections: "protocol: http1.1", at: [0, 0, 1000, 1000] });
+    expect(ms).toEqual([200, 200, 1100, 1100]);
+    expect(metrics["handshakes"]).toBe(2);
+  });
+
+  test("queues requests beyond maxConnections", () => {
+    expect(simulate({ connections: "protocol: http1.1, maxConnections: 2", at: burst(5) }).ms).toEqual([
+      200, 200, 300, 300, 400,
+    ]);
+  });
+
+  test.each([
+    ["maxRequests: 1", [200, 1200, 3200]],
+    ["maxAge: 2s", [200, 1100, 3200]],
+    ["idleTimeout: 1500ms", [200, 1100, 3200]],
+  ])("dials again after %s", (limit, expected) => {
+    expect(simulate({ connections: `protocol: http1.1, ${limit}`, at: [0, 1000, 3000] }).ms).toEqual(
+      expected,
+    );
+  });
+
+  test("fails a request that races with the idle timeout", () => {
+    // The server responds at 150 ms and closes at 1,150 ms. The client learns of it at 1,200 ms.
+    const errorAt = (ms: number) =>
+      simulate({ connections: "protocol: http1.1, idleTimeout: 1s", at: [0, ms] }).errors[1];
+    expect([1090, 1110, 1190, 1210].map(errorAt)).toEqual(["ok", "disconnected", "disconnected", "ok"]);
+  });
+
+  test.each([
+    ["http1.1", 2],
+    ["http2", 1],
+  ])("%s needs %i handshakes for two requests that time out", (protocol, handshakes) => {
+    const { metrics, errors } = simulate({
+      connections: `protocol: ${protocol}`,
+      server: "serviceTime: 1s",
+      policy: "timeout: 500ms",
+      at: [0, 2000],
+    });
+    expect(errors).toEqual(["timeout", "timeout"]);
+    expect(metrics["handshakes"]).toBe(handshakes);
+  });
+
+  test.each([
+    ["http1.1", "ok"],
+    ["http2", "timeout"],
+  ])("after a timeout on a silent %s connection, the next request ends with %s", (protocol, last) => {
+    const faults = "{ at: 1s, cut: [c, s], connections: established }";
+    const { errors } = simulate({
+      connections: `protocol: ${protocol}`,
+      policy: "timeout: 1s",
+      at: [0, 2000, 4000],
+      faults,
+    });
+    expect(errors).toEqual(["ok", "timeout", last]);
+  });
+
+  test("does not time out a connection while requests only wait for it", () => {
+    const { ms } = simulate({
+      connections: "protocol: http1.1, maxConnections: 1, timeout: 1s",
+      server: "serviceTime: 5s",
+      at: [0, 0],
+    });
+    expect(ms).toEqual([5200, 10_300]);
+  });
+});
+
+describe("HTTP/2", () => {
+  test("queues requests beyond maxStreams, as grpc-js does in 3.1 s", () => {
+    const { ms } = simulate({
+      connections: "protocol: http2, maxStreams: 10",
+      server: "serviceTime: 500ms",
+      at: burst(50),
+    });
+    expect(ms.at(-1)).toBe(3100);
+  });
+
+  test("opens more connections for the excess streams if it may", () => {
+    const { ms, metrics } = simulate({
+      connections: "protocol: http2, maxStreams: 10, maxConnections: 9",
+      at: burst(50),
+    });
+    expect([ms.at(-1), metrics["handshakes"]]).toEqual([200, 5]);
+  });
+
+  const goaway = { at: [0, 1000, 1040, 1090, 1110] };
+  test("resends the requests of the round trip before a GOAWAY arrives", () => {
+    const { ms, errors } = simulate({
+      ...goaway,
+      connections: "protocol: http2, maxRequests: 2, maxConnections: 1",
+    });
+    // The second connection also takes only two requests, so the last one is refused too.
+    expect(ms).toEqual([200, 1100, 1300, 1300, 1500]);
+    expect(new Set(errors)).toEqual(new Set(["ok"]));
+  });
+
+  test("fails them with onGoaway: fail", () => {
+    const { errors } = simulate({
+      ...goaway,
+      connections: "protocol: http2, maxRequests: 2, onGoaway: fail",
+    });
+    expect(errors.toSorted()).toEqual(["ok", "ok", "ok", "rejected", "rejected"]);
+  });
+
+  test("replaces a connection whose last request is abandoned during the handshake", () => {
+    const { errors } = simulate({
+      connections: "protocol: http2, maxRequests: 1",
+      policy: "timeout: 500ms",
+      at: [100, 3000],
+      faults: "{ at: 50ms, cut: [c, s], for: 700ms }",
+    });
+    expect(errors).toEqual(["timeout", "ok"]);
+  });
+
+  const large = { server: "serviceTime: 0, responseSize: 300kB", at: burst(4) };
+  test("shares the connection window among streams, but not the stream window", () => {
+    const lastMs = (window: string) =>
+      simulate({ ...large, connections: `protocol: http2, initialWindow: 1000, ${window}` }).ms.at(-1)!;
+    // The first round carries a whole window, and each later one three quarters.
+    expect(lastMs("streamWindow: 100kB")).toBe(100 * (2 + Math.ceil(200 / 75)));
+    expect(lastMs("connectionWindow: 100kB")).toBe(100 * (2 + Math.ceil(1100 / 75)));
+    expect(lastMs("receiveBuffer: 100kB")).toBe(100 * (1 + 12));
+  });
+
+  test("ends streams together in round-robin order, and one by one in FIFO order", () => {
+    const spreadMs = (order: string): number => {
+      const { ms } = simulate({
+        ...large,
+        connections: `protocol: http2, connectionWindow: 65535B, streamScheduling: ${order}`,
+      });
+      return ms[3]! - ms[0]!;
+    };
+    expect(spreadMs("round-robin")).toBeLessThanOrEqual(100);
+    expect(spreadMs("fifo")).toBeGreaterThanOrEqual(1800);
+  });
+
+  test("gets no credit from a paused receiver", () => {
+    const setup = {
+      server: "serviceTime: 0, responseSize: 200kB",
+      faults: "{ at: 160ms, pause: c1, for: 1s }",
+    };
+    const endMs = (window: string) =>
+      simulate({ ...setup, connections: `protocol: http2, initialWindow: 1000${window}` }).ms;
+    expect([endMs(""), endMs(", receiveBuffer: 100kB")]).toEqual([[1160], [1210]]);
+  });
+});
+
+describe("transfers", () => {
+  test("a long transfer fills the link, and does not time out", () => {
+    const { ms } = simulate({
+      connections: "protocol: tcp, timeout: 2s, idleTimeout: 1s",
+      server: "serviceTime: 0, responseSize: 30MB",
+      link: "bandwidth: 1MB/s",
+    });
+    // Slow start leaves the link idle for less than five round trips.
+    expect(ms[0]).toBeGreaterThan(30_200);
+    expect(ms[0]).toBeLessThan(30_700);
+  });
+
+  test("takes one event per round trip", () => {
+    const eventsOf = (size: string) =>
+      simulate({ connections: "protocol: tcp", server: `serviceTime: 0, responseSize: ${size}` }).run.cluster
+        .events;
+    expect(eventsOf("1MB") - eventsOf("1kB")).toBe(6);
+  });
+
+  test("retransmits a lost segment after one round trip, and a lost tail after the timeout", () => {
+    const endMs = (interval: number) =>
+      simulate({
+        connections: `protocol: tcp, lossInterval: ${interval}`,
+        server: "serviceTime: 0, responseSize: 14kB",
+      }).ms;
+    expect([endMs(6), endMs(10)]).toEqual([[300], [500]]);
+  });
+
+  test.each(["tcp", "http1.1", "http2", "http3"])("%s resumes a transfer after a cut", (protocol) => {
+    const { ms, errors } = simulate({
+      connections: `protocol: ${protocol}`,
+      server: "serviceTime: 0, responseSize: 1MB",
+      faults: "{ at: 400ms, cut: [c, s], for: 2s }",
+    });
+    expect(errors).toEqual(["ok"]);
+    expect(ms[0]).toBeGreaterThan(2400);
+  });
+
+  test("keeps the window while idle if slowStartAfterIdle is false", () => {
+    const setup = { server: "serviceTime: 0, responseSize: 1MB", at: [0, 5000] };
+    expect(simulate({ ...setup, connections: "protocol: tcp, slowStartAfterIdle: false" }).ms).toEqual([
+      800, 5100,
+    ]);
+  });
+});
+
+describe("handshakes", () => {
+  const tls = "protocol: http1.1, tls: 1.3, handshakeCpuTime: 100ms";
+
+  test("share a service's cores", () => {
+    const { ms, metrics } = simulate({ connections: tls, server: "serviceTime: 0, cores: 2", at: burst(6) });
+    expect(ms).toEqual(burst(6, 600));
+    expect(metrics["cpu-utilization"]).toBeCloseTo(0.6 / 120, 6);
+    expect(simulate({ connections: tls, at: burst(6) }).ms).toEqual(burst(6, 400));
+  });
+
+  test("run one at a time on other programs", () => {
+    const text = textOf({ connections: tls, at: burst(3) })
+      .replace(/s: \{ conc.*/u, "s: { program: single-node, nodes: 1 }")
+      .replace(", cpu-utilization", "");
+    const run = createRun(open(text));
+    run.advance();
+    const ends = valuesOf(run.cluster.history).filter(({ type }) => type === "ok");
+    expect(ends.map(({ timeUs }) => timeUs / 1000)).toEqual([400, 500, 600]);
+  });
+
+  test("cost CPU time even if the client has given up", () => {
+    const { errors, metrics } = simulate({
+      connections: tls,
+      server: "serviceTime: 0, cores: 1",
+      policy: "timeout: 120ms",
+      at: burst(6),
+    });
+    expect(new Set(errors)).toEqual(new Set(["timeout"]));
+    expect(metrics["cpu-utilization"]).toBeCloseTo(0.6 / 60, 6);
+  });
+
+  test.each([
+    ["t1", 1, 3410],
+    ["s1", 0, 3500],
+  ])("are repeated after a crash of %s, and %i is resumed", (node, resumed, endMs) => {
+    const { ms, metrics } = simulate({
+      connections: "",
+      server: "serviceTime: 0, calls: t }\n  t: { serviceTime: 0",
+      link: `links: [{ between: [s, t], connections: { ${tls}, resumption: tickets, resumptionCpuTime: 10ms } }]`,
+      at: [0, 3000],
+      faults: `{ at: 1s, crash: ${node}, for: 1s }`,
+    });
+    expect(metrics["handshakes-resumed"]).toBe(resumed);
+    expect(ms).toEqual([500, endMs]);
+  });
+
+  test("are refused by a crashed server after one round trip", () => {
+    const { ms, errors } = simulate({ connections: tls, at: [1000], faults: "{ at: 1ms, crash: s1 }" });
+    expect([ms, errors]).toEqual([[1100], ["unreachable"]]);
+  });
+
+  test("repeat a lost SYN after 1 s", () => {
+    expect(
+      simulate({ connections: "protocol: tcp", at: [100], faults: "{ at: 50ms, cut: [c, s], for: 100ms }" })
+        .ms,
+    ).toEqual([1300]);
+  });
+});
+
+test("a request's steps show its phases", async () => {
+  const text = textOf({
+    connections: "protocol: http1.1, tls: 1.2, maxConnections: 1",
+    server:
+      "serviceTime: 10ms, responseSize: 100kB }\n  dns: { program: registry, records: { s: s }, serviceTime: 0",
+    clients:
+      "c: { calls: s, count: 1, discovery: dns, rate: 100/s, arrivals: constant, maxOperations: 2, mix: { read: 1 }, policy: {} }",
+    link: "links: [{ between: [c, dns], connections: {} }]",
+  });
+  const session = createSession(() => 0, { interval: 3 });
+  const opened = await session.open({ file: "steps.yaml", text });
+  if (!opened.ok) throw new Error(opened.error[0]!.problem);
+  const data = new RunData(opened.value);
+  data.append(await session.advance(5));
+  const stepsOf = async (index: number) =>
+    (await session.steps(data.operations.all[index]!)).steps.map(
+      (step) => `${step.depth} ${step.text} ${(step.endUs - step.startUs) / 1000}`,
+    );
+  expect(await stepsOf(0)).toEqual([
+    "0 DNS lookup 100",
+    "0 call s 610",
+    "1 TCP handshake 100",
+    "1 TLS handshake 200",
+    "1 send request 50",
+    "1 work 10",
+    "1 receive response 250",
+  ]);
+  expect(await stepsOf(1)).toContain("1 wait for a connection 610");
+});
+
+test.each([
+  ["protocol: http3, tls: 1.2", "tls", "HTTP/3 requires TLS 1.3"],
+  ["protocol: http3, tls: none", "tls", "HTTP/3 requires TLS 1.3"],
+  ["tls: 1.3", "tls", '"tls" requires a "protocol"'],
+  ["protocol: http1.1, maxStreams: 5", "maxStreams", '"maxStreams" does not apply to http1.1'],
+  ["protocol: tcp, maxConnections: 5", "maxConnections", '"maxConnections" does not apply to tcp'],
+  ["protocol: http2, tls: 1.2, resumption: 0-rtt", "resumption", "0-RTT requires TLS 1.3"],
+  ["protocol: http2, resumption: tickets", "resumption", '"resumption" requires TLS'],
+  ["protocol: http2, handshakeCpuTime: 1ms", "handshakeCpuTime", '"handshakeCpuTime" requires TLS'],
+  [
+    "protocol: http3, resumptionCpuTime: 1ms",
+    "resumptionCpuTime",
+    '"resumptionCpuTime" requires "resumption"',
+  ],
+  ["protocol: http2, onGoaway: fail", "onGoaway", '"onGoaway" requires "maxRequests"'],
+  [
+    "protocol: tcp, congestion: reno, fastConvergence: false",
+    "fastConvergence",
+    '"fastConvergence" does not apply to Reno',
+  ],
+])("rejects { %s }", (connections, key, problem) => {
+  const parsed = parseScenario(textOf({ connections }), "t.yaml");
+  const column = "  connections: { ".length + connections.indexOf(key) + 1;
+  expect(parsed.ok ? [] : parsed.error.map((error) => formatInputError(error).split("\n")[0])).toEqual([
+    `t.yaml:9:${column}: ${problem}`,
+  ]);
+});
+
+test("reports the limits that a run never reaches", () => {
+  const { run } = simulate({
+    connections: "protocol: http2, maxStreams: 1, streamWindow: 1MB, congestion: reno",
+    at: burst(2),
+  });
+  const reported = untriggeredSettings(run.scenario, run.cluster, warningsOf(run.scenario)).map(
+    ({ setting }) => setting,
+  );
+  expect(reported.filter((setting) => setting.startsWith("network"))).toEqual([
+    "network.connections.streamWindow",
+    "network.connections.congestion",
+  ]);
+});
