@@ -40,5 +40,5 @@ claims:
   - { description: "After the next backup, a restore is harmless, but an older backup keeps the profile for more than 25 s after the delete.", with: { restore: 25s }, expect: "metric(time-to-erase) > 25s and metric(time-to-erase) < 30s" }
   - { description: "With log archiving, the restore replays the delete.", with: { archive: 1s }, expect: "result(support, 2) == none" }
 lesson: ./erased-user-returns.md
-next: pairs/cap
+next: network/cold-connections
 view: { figure: { kind: history, lanes: [user, support], from: 11s, to: 20s } }

@@ -18,6 +18,7 @@ const TOPICS = [
   "messages",
   "services",
   "storage",
+  "network",
   "pairs",
 ];
 
