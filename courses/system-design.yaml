@@ -33,6 +33,8 @@ steps:
     because: The application can be split too. Each new service is another dependency.
   - lesson: services/n-plus-one-calls
     because: A function call has become a network round trip, so the design of an API now affects latency.
+  - lesson: network/cold-connections
+    because: A call also needs a connection, and opening one takes several round trips.
   - lesson: services/api-gateway
     because: Clients should not have to know every service. A gateway gives them one address.
   - lesson: overload/retry-storm
