@@ -23,3 +23,9 @@ steps:
     because: Two systems cannot be updated atomically. A single database can.
   - lesson: messages/projection-lag
     because: A subscriber learns of each change a little later. Its readers can see the lag.
+  - lesson: messages/polling-or-push
+    because: The last subscriber is often a browser, which either asks for changes or waits for them.
+  - lesson: messages/slow-consumer
+    because: With push, the server sets the pace. Not every subscriber can follow.
+  - lesson: messages/reconnect-storm
+    because: Open connections are cheap to keep, but expensive to open all at once.

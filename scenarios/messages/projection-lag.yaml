@@ -37,5 +37,5 @@ claims:
   - { description: "Reads are monotonic: a client never sees an older value after a newer one.", expect: "check(monotonic-reads) == valid" }
   - { description: "With a 1 ms poll interval, read-your-writes holds in this run.", with: { pollInterval: 1ms }, expect: "check(read-your-writes) == valid" }
 lesson: ./projection-lag.md
-next: services/n-plus-one-calls
+next: messages/polling-or-push
 view: { figure: { kind: history, from: 1s, to: 1400ms } }

@@ -67,6 +67,7 @@ export {
   policyOverride,
   toCallPolicy,
 } from "./policy/schema.ts";
+export { policyFields } from "./policy/fields.ts";
 export { untriggeredDeadline, untriggeredLayers } from "./policy/untriggered-layers.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
 export {

@@ -14,6 +14,7 @@ export const services: ProgramRegistry = {
   "load-balancer": () => import("./load-balancer/load-balancer.ts"),
   cache: () => import("./cache/cache.ts"),
   pooler: () => import("./pooler/pooler.ts"),
+  "push-server": () => import("./push/push-server.ts"),
   queue: () => import("./queue/queue.ts"),
   registry: () => import("./discovery/registry.ts"),
   service: () => import("./service/service.ts"),
@@ -21,4 +22,5 @@ export const services: ProgramRegistry = {
   stream: () => import("./stream/stream.ts"),
   "stream-broker": () => import("./stream/replication/broker.ts"),
   "stream-controller": () => import("./stream/replication/controller.ts"),
+  subscribers: () => import("./push/subscribers.ts"),
 };

@@ -26,7 +26,8 @@ const pairs = callers
   // Known defect: a queue stores the heartbeats of another queue as messages.
   .filter(({ name }) => name !== "queue → queue");
 
-it.each(pairs.filter(({ caller, callee }) => canCall(caller, callee)))(
+// A push server passes writes to its subscribers instead of a store, so it has its own test.
+it.each(pairs.filter(({ caller, callee }) => canCall(caller, callee) && callee.name !== "push-server"))(
   "$name acknowledges and stores every write, and nothing else",
   ({ caller, callee }) => {
     const data = scenarioOf(caller, callee);
@@ -40,6 +41,17 @@ it.each(pairs.filter(({ caller, callee }) => canCall(caller, callee)))(
     expect(run.result().operations).toMatchObject({ invoke: script.length, ok: script.length });
     // A write that loses its `operationId` in transit counts as discarded. The metric is null for some stores.
     expect([0, null]).toContain(run.result().metrics["discarded-writes"]);
+  },
+);
+
+it.each(pairs.filter(({ caller, callee }) => canCall(caller, callee) && callee.name === "push-server"))(
+  "$name delivers every write to each subscriber, and nothing else",
+  ({ caller, callee }) => {
+    const data = scenarioOf(caller, callee);
+    const services = { ...data.services, phones: { program: "subscribers", calls: "s1", count: 2 } };
+    const run = createRun(parse({ ...data, services, metrics: ["messages-delivered"] }));
+    expect(run.advance()).toBe("done");
+    expect(run.result().metrics).toEqual({ "messages-delivered": 2 * script.length });
   },
 );
 

@@ -148,6 +148,18 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ),
   "load-balancer": [scenarioOf({ program: "load-balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   pooler: [scenarioOf({ program: "pooler", calls: "w" }, CLIENTS, { w: BACKEND }), S],
+  "push-server": [
+    scenarioOf({ program: "push-server" }, PRODUCERS, {
+      u: { program: "subscribers", calls: "s", count: 3 },
+    }),
+    S,
+  ],
+  subscribers: [
+    scenarioOf({ program: "push-server" }, PRODUCERS, {
+      u: { program: "subscribers", calls: "s", count: 3 },
+    }),
+    ["services", "u"],
+  ],
   registry: [
     scenarioOf(BACKEND, { ...CLIENTS, discovery: "r" }, { r: { program: "registry", records: { s: "s" } } }),
     ["services", "r"],

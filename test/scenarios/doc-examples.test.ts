@@ -12,6 +12,7 @@ it.each([
   ["docs/endpoints.md", "Shared locks"],
   ["docs/connections.md", "Pinned connections"],
   ["docs/connections.md", "A warm pool after a failover"],
+  ["docs/real-time-delivery.md", "Real-time delivery"],
   ["docs/presets.md", "Operator commands"],
   ["docs/presets.md", "Full resynchronization"],
 ])("the claims of the example in %s, %s, hold", (file, heading) => {

@@ -14,6 +14,7 @@ import { queues } from "./queues.ts";
 import { quorums } from "./quorums.ts";
 import { discovery } from "./discovery.ts";
 import { replicaSets } from "./replica-sets.ts";
+import { realTime } from "./real-time.ts";
 import { schemas } from "./schemas.ts";
 import { shards } from "./shards.ts";
 import { transport } from "./transport.ts";
@@ -43,6 +44,7 @@ const experiments = [
   ...routes,
   ...schemas,
   ...transport,
+  ...realTime,
   ...cost,
   ...storage,
 ];

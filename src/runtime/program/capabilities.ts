@@ -62,6 +62,11 @@ export interface TimingCapability<S, O> {
    * stored as a bit mask. Default: none.
    */
   readonly workTimers?: readonly string[];
+  /**
+   * Returns the number of actors with their own timers and messages, such as subscribers, on all nodes of the system
+   * together. The run's limits on events grow with it. Default: 0.
+   */
+  actors?(options: O): number;
   /** The name prefix of the node's random stream, as in `timer:n3`. Default: `timer`. */
   readonly stream?: string;
   /**

@@ -58,9 +58,11 @@ interface TimeUntilMetric {
   readonly measure: string;
 }
 
-/** A unitless function of several counters. */
+/** A function of several counters. */
 interface DerivedMetric {
   readonly kind: "derived";
+  /** The unit of the result of `compute`. Default: none. */
+  readonly unit?: "ms" | undefined;
   readonly isFraction?: true;
   compute(span: MeasuredSpan): number | null;
   /** Returns a caveat about the value, or an empty string. */
@@ -75,7 +77,7 @@ export interface MeasuredSpan {
   readonly durationUs: number;
   /** Returns the increase of a counter, summed over `nodes` (default: all selected), or null if none of them has it. */
   increase(measure: string, nodes?: readonly Node[]): number | null;
-  /** Returns the value of a disk's gauge at the end of the span, summed over the nodes, or null if none of them has it. */
+  /** Returns the value of a gauge at the end of the span, summed over the nodes, or null if none of them has it. */
   atEnd(measure: string): number | null;
   /** Like `increase`, but omits the time in which the shard of a node was not in use. */
   increaseInUse(measure: string, nodes?: readonly Node[]): number | null;

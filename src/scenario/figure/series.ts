@@ -18,6 +18,9 @@ const define = (
   measure?: string,
 ): SeriesDefinition => ({ label, unit, scope, description, ...(measure !== undefined && { measure }) });
 
+const push = (label: string, unit: string, description: string, measure = "reconnects"): SeriesDefinition =>
+  define(label, unit, "replicas", description, measure);
+
 /** The unit of the series that `cumulative` can sum. */
 export const RATE_UNIT = "req/s";
 
@@ -112,6 +115,12 @@ export const SERIES = {
   ),
   "dead-letters": define("Dead letters", "messages", "replicas", "Dead letters so far.", "dead-letters"),
   rebalances: define("Rebalances", "total", "replicas", "Rebalances so far.", "rebalances"),
+  deliveries: push("Delivered", RATE_UNIT, "Messages that subscribers processed."),
+  "messages-missed": push("Missed", "messages", "Messages that subscribers missed so far."),
+  "subscriber-requests": push("Requests", RATE_UNIT, "Polls and connection attempts."),
+  "connected-subscribers": push("Connected", "subscribers", "Subscribers that are connected."),
+  "delivery-latency": push("Delivery latency", "ms", "Mean latency of deliveries."),
+  "buffered-messages": push("Buffered", "messages", "Messages in send buffers.", "buffered-messages"),
   "in-sync-replicas": define(
     "In-sync replicas",
     "nodes",

@@ -100,7 +100,6 @@ export function knownMetric(name: string): KnownMetric | undefined {
 }
 
 export function unitOf(metric: ProgramMetric): Unit {
-  if (metric.kind === "derived") return "";
   return metric.kind === "time-until" ? "ms" : (metric.unit ?? "");
 }
 

@@ -12,6 +12,9 @@ export const LIMIT_CHECK_INTERVAL = 2_000;
  */
 const BASE_PENDING_EVENTS = 100_000;
 
+/** The additional allowance for each actor on a shared node: its timers and its messages in flight. */
+const PENDING_EVENTS_PER_ACTOR = 20;
+
 /**
  * Maximum number of events at one instant. More indicates a livelock: a zero-delay cycle keeps virtual time from
  * advancing.
@@ -72,7 +75,8 @@ export function findExceededLimit(
   if (cluster.eventsAtCurrentTime >= MAX_EVENTS_PER_INSTANT) return LIVELOCK_LIMIT;
   const { started } = cluster.recorder;
   if (limits.events === Infinity && events % LIMIT_CHECK_INTERVAL === 0) {
-    const nodeSeconds = Math.floor((cluster.nodes.length * cluster.nowUs) / 1e6);
+    const nodes = cluster.nodes.length + (events < BASE_EVENTS ? 0 : countActors(cluster));
+    const nodeSeconds = Math.floor((nodes * cluster.nowUs) / 1e6);
     const maxEvents = BASE_EVENTS + EVENTS_PER_OPERATION * started + EVENTS_PER_NODE_SECOND * nodeSeconds;
     if (events >= maxEvents) return `${maxEvents} events`;
   }
@@ -80,7 +84,12 @@ export function findExceededLimit(
     BASE_PENDING_EVENTS + (limits.pendingChecks ?? 0) + limits.pendingEventsPerOperation * started;
   // The clients of a shared node can exceed the base limit with just their think timers, so those do not count.
   const excess = events % LIMIT_CHECK_INTERVAL === 0 ? cluster.kernel.queue.count - maxPending : 0;
-  if (excess > 0 && excess > countClients(cluster.nodes.filter(({ spec }) => spec.users !== undefined)))
+  if (
+    excess > 0 &&
+    excess >
+      countClients(cluster.nodes.filter(({ spec }) => spec.users !== undefined)) +
+        PENDING_EVENTS_PER_ACTOR * countActors(cluster)
+  )
     return `${maxPending} pending events for ${started} ${started === 1 ? "operation" : "operations"}`;
   const recorded = recordedBytes(cluster);
   const live = pendingBytes(cluster) + stateBytes(cluster);
@@ -89,6 +98,15 @@ export function findExceededLimit(
   // The evaluation derives operations from the history, and copies the state twice to simulate beyond the end.
   const neededBytes = BASE_HEAP_BYTES + addToHeap(2 * recorded + live) + 2 * live + otherBytes;
   return neededBytes > heapBytes ? HEAP_LIMIT : undefined;
+}
+
+/** Counts the actors that share nodes. See `TimingCapability.actors`. */
+function countActors({ nodes }: Cluster): number {
+  return nodes.reduce(
+    (total, { program, spec, context }) =>
+      total + (program.timing?.actors?.(spec.options) ?? 0) / (context.replicas.length || 1),
+    0,
+  );
 }
 
 /** The part of the heap that code takes, and the 96 MiB that V8 reserves for young objects. */

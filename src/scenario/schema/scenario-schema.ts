@@ -234,7 +234,7 @@ const commonCluster = {
   valueSize: messageSize
     .optional()
     .describe(
-      "For a store, cache, queue or stream: the size of one value in a write, in the response to a read and in replication. See [Message sizes](cost.md#message-sizes).",
+      "For a store, cache, queue, stream or push server: the size of one value in a write, in the response to a read and in replication. See [Message sizes](cost.md#message-sizes).",
     ),
   clocks: z
     .record(
@@ -453,7 +453,7 @@ const run = z.strictObject({
       pendingEventsPerOperation: wholeNumber(0)
         .prefault(50)
         .describe(
-          "Maximum number of pending events per operation started, in addition to a base allowance of 100,000. Stops a run whose requests multiply without bound.",
+          "Maximum number of pending events per operation started, in addition to a base allowance of 100,000, and 20 per subscriber. Stops a run whose requests multiply without bound.",
         ),
     })
     .prefault({})

@@ -24,11 +24,12 @@ export function checkPrices(
     ...((prices.crossZoneGB ?? prices.crossRegionGB) === undefined ? [] : checkLocations(sections, nodes)),
     ...systems
       .filter((system) => system.settings.valueSize !== undefined && !isStore(system))
+      .filter(({ program }) => program.network?.sizeBytes === undefined || !("Response" in program.messages))
       .filter(({ program }) => !["cache", "queue", "stream"].includes(program.display.kind ?? ""))
       .map(({ path }) => ({
         path: [...path, "valueSize"],
         atKey: true,
-        problem: "`valueSize` applies only to stores, caches, queues and streams",
+        problem: "`valueSize` applies only to stores, caches, queues, streams and push servers",
         accepted: ["`requestSize` and `responseSize` on a service or its endpoints"],
       })),
   ];

@@ -148,6 +148,13 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   "consumer-lag": (source) => source.peak("consumer-lag") ?? NONE,
   "dead-letters": (source) => source.level("dead-letters"),
   rebalances: (source) => source.level("rebalances"),
+  deliveries: (source) => source.rate("messages-delivered") ?? NONE,
+  "messages-missed": (source) => source.level("messages-missed"),
+  "subscriber-requests": (source) => source.rate("subscriber-requests") ?? NONE,
+  "connected-subscribers": (source) => source.level("connected-subscribers"),
+  "delivery-latency": (source) =>
+    ratio(source.rate("delivery-latency-sum"), source.rate("messages-delivered"), 1e-3),
+  "buffered-messages": (source) => source.level("buffered-messages"),
   "in-sync-replicas": (source) => source.observedLevel("in-sync"),
   "cache-size": (source) => source.peak("entries") ?? NONE,
   "unflushed-writes": (source) => source.level("unwritten"),
