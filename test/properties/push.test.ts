@@ -74,7 +74,7 @@ function draw(method: string, seed: number): { readonly data: Generated; readonl
     metrics: ["messages-published", "messages-delivered", "messages-missed", "connected-subscribers"],
   };
   return {
-    data: data as Generated,
+    data,
     isLossless: resume && !("replaySize" in limits || "slowConsumer" in limits),
   };
 }

@@ -196,6 +196,8 @@ export type DisplayKind =
   | "store"
   | "controller"
   | "pooler"
+  | "push-server"
+  | "subscribers"
   | "registry"
   | "router";
 

@@ -111,6 +111,7 @@ const pushServer: Program<PushServerState, ServerMessage | Packet, PushServerOpt
     measureDown: () => [0, 0, 0, 0],
   },
   display: {
+    kind: "push-server",
     describe({ log, peers, buffered, waiting }) {
       const open = sum(Array.from(peers.values(), ({ connections }) => connections.filter(Boolean).length));
       return {

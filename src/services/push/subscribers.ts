@@ -85,6 +85,7 @@ const subscribers: Program<SubscribersState, SubscriptionMessage | Packet, Subsc
     isSteady: ({ peakAtUs }, nowUs) => peakAtUs < nowUs,
   },
   display: {
+    kind: "subscribers",
     describe: ({ options, subscribers: { length }, connected, delivered, missed }) => ({
       brief: `${connected} of ${length} connected`,
       rows: [

@@ -78,7 +78,7 @@ const CLIENTS = "clients";
 
 /** Returns whether a group reports load metrics. Only such groups have charts and an incident timeline. */
 export function isMeasured({ kind }: CallGroup): boolean {
-  return !["clients", "load-balancer", "store", "controller", "router", "pooler", "registry"].includes(kind);
+  return ["service", "cache", "queue", "stream"].includes(kind);
 }
 
 type Edge = RunInfo["calls"][number];

@@ -30,6 +30,8 @@ export function callRate(
   const [caller, callee] = [load.group(from), load.group(to)];
   if (caller === undefined || callee === undefined) return undefined;
   if (callee.kind === "registry") return { sent: load.rate(from, "lookups", row, window) ?? 0, retries: 0 };
+  if (caller.kind === "subscribers")
+    return { sent: load.rate(from, "subscriber-requests", row, window) ?? 0, retries: 0 };
   const isOnlyCallee = info.calls.every(
     (call) => call.from !== from || call.to === to || load.group(call.to)?.kind === "registry",
   );

@@ -51,7 +51,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
 
 function ownFacts(load: RunLoad, group: CallGroup, row: number, window?: RateWindow): readonly SampledFact[] {
   const { name, kind } = group;
-  if (["store", "controller", "router", "registry", "pooler"].includes(kind)) return [];
+  if (!["clients", "load-balancer", "service", "cache", "queue", "stream"].includes(kind)) return [];
   if (kind === "cache") return cacheFacts(cacheLoad(load, group, row, window));
   if (kind === "queue") return queueFacts(queueLoad(load, group, row, window));
   if (kind === "stream") return streamFacts(streamLoad(load, group, row, window));

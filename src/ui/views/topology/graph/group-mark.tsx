@@ -160,6 +160,8 @@ export const ICONS: Readonly<Record<CallGroup["kind"], string>> = {
   "load-balancer": "M-11 0H11M11 -7H3L-3 0L3 7H11",
   router: "M-11 0H11M11 -7H3L-3 0L3 7H11",
   pooler: "M-11 -7H-3L3 0H11M-11 0H3M-11 7H-3L3 0",
+  "push-server": "M-11 0H11M-3 0L11 -8M-3 0L11 8",
+  subscribers: "M-6 -10H6V10H-6ZM-2 6H2",
   registry: "M-9 -10H9V10H-9ZM-5 -5H5M-5 0H5M-5 5H1",
   cache: "M2 -11L-7 2H0L-2 11L7 -2H0Z",
   queue: "M-11 -7H11V7H-11M6 -7V7M1 -7V7M-4 -7V7",

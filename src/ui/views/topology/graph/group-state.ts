@@ -142,6 +142,9 @@ function captionsOf(
   }
   if (kind === "registry") return [["Registry", "t2"]];
   if (kind === "pooler") return [["Connection pooler", "t2"]];
+  if (kind === "push-server") return [["Push server", "t2"]];
+  if (kind === "subscribers")
+    return [[`${formatInteger(load.series(name).at("connected-subscribers", row) ?? 0)} connected`, "t2"]];
   if (kind === "router") return [["Shard router", "t2"]];
   if (kind === "controller") {
     const managed = load.groups.find(({ controller }) => controller === name)?.nodes;
