@@ -43,12 +43,19 @@ describe("CPU", () => {
       { "messages-delivered": 990, "delivery-latency mean": 10 + 50, "delivery-latency max": 10 + 99 },
     ));
 
-  // The first job finds the CPU idle and runs alone. The others form rounds of 10 and 9.
-  it("finishes short jobs in rounds of 100 µs", () =>
-    expectMetrics(
-      { server: "deliveryTime: 10us", subscribers: "count: 20" },
-      { "delivery-latency mean": 10 + (0.01 + 10 * 0.11 + 9 * 0.2) / 20, "delivery-latency max": 10.2 },
-    ));
+  it("finishes the jobs of a large fan-out in rounds, which adds less than 1% to their mean latency", () => {
+    const setup = {
+      server: "deliveryTime: 10us",
+      subscribers: "count: 2000",
+      network: "latency: 0",
+      until: "1.5s",
+    };
+    const { metrics } = resultOf(open(source(setup, ["delivery-latency mean", "delivery-latency max"])));
+    const exactMs = (0.01 * (2_000 + 1)) / 2;
+    expect(metrics["delivery-latency max"]).toBe(20);
+    expect(metrics["delivery-latency mean"]).toBeGreaterThan(exactMs);
+    expect(metrics["delivery-latency mean"]).toBeLessThan(1.01 * exactMs);
+  });
 
   it("charges `acceptTime` for the first poll and `pollTime` for later ones", () =>
     expectMetrics(

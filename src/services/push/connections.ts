@@ -22,8 +22,11 @@ import {
 } from "./messages.ts";
 import type { PushServerOptions } from "./options.ts";
 
-/** Shorter jobs finish together, as in one iteration of an event loop, so that their messages share a packet. */
-const MIN_ROUND_US = 100;
+/**
+ * Behind a long queue, several jobs finish together, so that their messages share a packet. Such a round ends once it
+ * has either this duration or this fraction of the waiting jobs, which bounds the error in their latency.
+ */
+const ROUND = { durationUs: 1_000, fraction: 0.01 };
 
 /** An open stream, or a poll that has not been answered. */
 interface Connection extends Address {
@@ -182,7 +185,7 @@ function enqueueJob(state: PushServerState, connection: Connection): void {
 function work(state: PushServerState, ctx: Context): void {
   if (state.running.length > 0) return;
   let roundUs = 0;
-  while (roundUs < MIN_ROUND_US && fifoLength(state.jobs) > 0) {
+  while (roundUs < ROUND.durationUs && state.running.length < ROUND.fraction * fifoLength(state.jobs)) {
     const job = dequeue(state.jobs)!;
     state.waiting[job.kind]--;
     const connection = find(state, job.node, job);

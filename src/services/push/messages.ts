@@ -78,7 +78,7 @@ export interface Packet {
   readonly parts: readonly SubscriptionMessage[];
 }
 
-const MAX_PARTS = 32;
+const MAX_PARTS = 128;
 
 /** The packet that a node is filling. Every handler ends with `flush`, so it is empty between events. */
 export interface Outbox {
