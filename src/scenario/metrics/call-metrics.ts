@@ -3,11 +3,11 @@ import { requestsOf } from "./requests.ts";
 import { groupDigits, pluralize } from "../../base/index.ts";
 import { MAX_NORMAL_IN_FLIGHT } from "../../metrics/index.ts";
 import { sumCallCounts, type CallCounts } from "../../runtime/index.ts";
-import { countEnded, latencyMs } from "./call-totals.ts";
+import { countEnded } from "./call-totals.ts";
 import type { CallSide, Metric, RunView } from "./metric.ts";
 import { formatEdge } from "./metric-request.ts";
 import { perSecond } from "./operation-metrics.ts";
-import { scalingOfStatistic, STATISTICS } from "./summary-statistics.ts";
+import { scalingOfStatistic, STATISTICS, summarizeHistogram } from "./summary-statistics.ts";
 
 const NOUNS = { server: "requests at servers", caller: "calls" } as const;
 
@@ -141,4 +141,9 @@ function countsOf(side: Side, { cluster, replicas, part = {} }: RunView): CallCo
       ? select(calls.endpoints, (node, name) => replicas?.has(node) !== false && name === (endpoint ?? name))
       : select(calls.edges, (caller, callee) => edge === undefined || edge === formatEdge(caller, callee)),
   );
+}
+
+function latencyMs({ latency }: CallCounts, statistic: string): number | null {
+  const us = summarizeHistogram(latency, statistic);
+  return us === null ? null : us / 1000;
 }

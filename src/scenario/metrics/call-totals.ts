@@ -2,8 +2,8 @@
  * Computes the totals of each endpoint and edge. Kept separate from `call-metrics.ts`, which the web app loads on
  * demand.
  */
+import { quantileValue } from "../../base/index.ts";
 import { sumCallCounts, UNNAMED, type CallCounts, type Cluster } from "../../runtime/index.ts";
-import { summarizeHistogram } from "./summary-statistics.ts";
 
 interface Totals {
   /** The requests that have ended, with any outcome. */
@@ -67,16 +67,13 @@ export function callTotalsOf({ recorder: { calls }, nodes }: Cluster): {
 }
 
 function totalsOf(counts: CallCounts): Totals {
-  const { errors, degraded } = counts;
-  const [p50Ms, p99Ms] = [latencyMs(counts, "p50"), latencyMs(counts, "p99")];
+  const { errors, degraded, latency } = counts;
+  const quantileMs = (fraction: number): number | null =>
+    latency.count === 0 ? null : quantileValue(latency, fraction) / 1000;
+  const [p50Ms, p99Ms] = [quantileMs(0.5), quantileMs(0.99)];
   return { requests: countEnded(counts), errors, degraded, p50Ms, p99Ms };
 }
 
 export function countEnded({ errors, latency }: CallCounts): number {
   return errors + latency.count;
-}
-
-export function latencyMs({ latency }: CallCounts, statistic: string): number | null {
-  const us = summarizeHistogram(latency, statistic);
-  return us === null ? null : us / 1000;
 }
