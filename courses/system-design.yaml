@@ -47,6 +47,8 @@ steps:
     because: A broker that never loses a message must sometimes deliver it twice.
   - lesson: messages/outbox
     because: A service must also update its database and publish a message together, or do neither.
+  - lesson: messages/polling-or-push
+    because: Users also wait for events. They can keep asking, or the server can tell them.
   - lesson: services/orchestrated-saga
     because: A business operation can span several services, and no transaction covers them all.
   - lesson: services/deployment-strategies

@@ -123,7 +123,7 @@ export function findRecordProblems({ nodes, nowUs }: Cluster): Record<"misread" 
   const systems = Array.from(Map.groupBy(readers, ({ spec }) => spec.group ?? "cluster"));
   const describe = (measure: string, verb: string): string[] =>
     systems.flatMap(([system, members]) => {
-      const names = Object.keys(members[0]!.program.metrics!.measures!);
+      const names = Object.keys(members[0]!.program.metrics!.measures ?? {});
       const total = (name: string): number =>
         members.reduce((sum, node) => sum + measureNode(node, nowUs)[names.indexOf(name)]!, 0);
       const count = total(measure);

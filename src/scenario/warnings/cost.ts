@@ -5,6 +5,7 @@ import { isMachine, locationsOf, ownerOf, priceOf, type Prices } from "../compil
 import { allFaultsOf } from "../compile/fault-plan.ts";
 import { isIntermediary, sizesBehind } from "../compile/message-sizes.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
+import { programs } from "../programs.ts";
 import { isController, isStore, type System } from "../topology/systems.ts";
 import { isSystem, type Owner, type Topology } from "./topology.ts";
 
@@ -38,7 +39,7 @@ function replicaWarnings({ replicaHour }: Prices, { systems, scenario }: Topolog
   );
   const withSpares = machines.filter(
     (system) =>
-      system.program.replication?.roles?.every((role) => role === "primary" || role === "spare") === true &&
+      ["primary", "spare"].every((role) => system.program.replication?.roles?.includes(role)) &&
       system.replicas.length > 1 &&
       valueAtPath(scenario.written, [...system.path, "nodes"]) === undefined,
   );
@@ -217,13 +218,13 @@ function inexactSizes(topology: Topology): string[] {
 }
 
 function unusedSizes(topology: Topology): string[] {
-  const backedUp = topology.edges.flatMap(({ from, to }) =>
-    isSystem(from) && from.program.name === "backup" ? to : [],
+  const backedUp = topology.systems.flatMap(({ settings: { program, options } }) =>
+    programs[program]!.calls(options).flatMap(({ readsLog, system }) => (readsLog ? system : [])),
   );
   const onDisk = topology.systems
     .filter((system) => {
       const { storage, disk } = system.settings;
-      return (storage ?? disk.iops ?? disk.bandwidth) !== undefined || backedUp.includes(system);
+      return (storage ?? disk.iops ?? disk.bandwidth) !== undefined || backedUp.includes(system.name!);
     })
     .map((system) => formatPath([...pathOf(ownerOf(system, topology.systems)), "valueSize"]));
   return sizePathsOf(topology)
