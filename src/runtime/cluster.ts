@@ -457,7 +457,9 @@ export class Cluster {
       ? withStatedSize(sent, this.nodes[from]!.spec, this.nodes[to].spec, answered)
       : sent;
     const sizeBytes = this.sizeOf(from, message);
-    usage?.onSend(this.nowUs, from, to, sizeBytes);
+    // A transport counts the bytes as it sends them.
+    if (usage !== undefined && this.network.connectionOf(from, to)?.transport === undefined)
+      usage.onSend(this.nowUs, from, to, sizeBytes);
     if (this.connections !== undefined && this.#sendConnected(from, to, tag, sizeBytes, message)) return;
     const { network } = this;
     network.route(from, to, this.kernel.queue.nowUs, kind, sizeBytes);

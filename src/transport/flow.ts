@@ -374,6 +374,7 @@ export class Sender {
     const [from, to] = [this.#from, this.#to];
     const path = (flight.path ??= this.#samplePath());
     network.routePacket(from, to, nowUs, kind, bytes);
+    cluster.recorder.usage?.onSend(nowUs, from, to, bytes);
     flow.arrivalUs = Math.max(flow.arrivalUs, nowUs + network.delayUs);
     flow.inFlightBytes += bytes;
     if (bytes > segmentBytes) this.#trigger("segmentSize");

@@ -1,5 +1,5 @@
 /** The handshakes of TCP (RFC 9293), TLS 1.2 (RFC 5246), TLS 1.3 (RFC 8446) and QUIC (RFC 9001). */
-import { extraOf, isCut, type NodeId } from "../runtime/index.ts";
+import { extraOf, isCut, markUsed, type NodeId } from "../runtime/index.ts";
 import { createFlow, Sender } from "./flow.ts";
 import {
   backoffUs,
@@ -82,7 +82,9 @@ function retryIfLost(link: Link, socket: Socket, from: NodeId, to: NodeId): bool
   if (!(
     network.dropReason ||
     network.sampleFilterDrop(connection, from, to) ||
-    isCut(cluster, connection, from)
+    isCut(cluster, connection, from) ||
+    // A fault that selects new connections goes by the age of the socket.
+    network.blocks({ ...connection, openedUs: socket.openedUs })
   ))
     return false;
   // The server does not compute its reply again.
@@ -104,6 +106,7 @@ export function onHello(link: Link, id: number, client: NodeId, server: NodeId, 
     sendReply(link, id);
     return;
   }
+  if (workUs !== cpuUs) markUsed(cluster, node, "cost");
   if (capability?.onHandshake === undefined) {
     doneUs = node.busyUntilUs = Math.max(nowUs, node.busyUntilUs) + workUs;
   } else if (capability.onHandshake(node.state, cpuUs, id, node.context)) {

@@ -30,6 +30,7 @@ import {
   type Pool,
   type Socket,
   type Stream,
+  type TransportState,
 } from "./state.ts";
 
 type Attempt = Pick<ClientRequest, "session" | "id"> & { readonly attempt?: number | undefined };
@@ -47,8 +48,10 @@ export function send(link: Link, from: NodeId, unsent: UnsentMessage): void {
     if (message.kind === "Response" && respond(link, from, to, unsent)) return;
     if (message.kind === "Cancel") {
       const status = findStream(link, from, message as Cancel)?.status;
-      if (status === "sent" || status === "abandoned") transmit(cluster, link.spec, connection, from, unsent);
-      else dropUnsent(cluster, from, to, unsent);
+      if (status === "sent" || status === "abandoned") {
+        cluster.recorder.usage?.onSend(cluster.nowUs, from, to, unsent.sizeBytes);
+        transmit(cluster, link.spec, connection, from, unsent);
+      } else dropUnsent(cluster, from, to, unsent);
       return;
     }
   }
@@ -106,6 +109,34 @@ function respond(link: Link, server: NodeId, client: NodeId, response: UnsentMes
   enterPhase(link, stream, "receive response");
   new Sender(link, link.pair.sockets.get(stream.socket!)!, server).write(response, stream.id);
   return true;
+}
+
+/** Returns whether a message answers a request whose connection has closed. A server does not dial its caller. */
+export function isOrphan({ orphans }: TransportState, from: NodeId, to: NodeId, message: Message): boolean {
+  if (message.kind !== "Response") return false;
+  const reply = message as ClientReply;
+  return orphans.get(from)?.delete(`${keyOf(to, reply)} ${reply.attempt}`) === true;
+}
+
+/**
+ * A connection with a running request is not idle. A multiplexed one ends with `GOAWAY`, as long as that can reach the
+ * client, which `startStream` and `findAvailable` model.
+ */
+export function keepsOpen({ cluster, connection, options, pair }: Link): boolean {
+  if (
+    isMultiplexed(options) &&
+    pair.main === undefined &&
+    connection.ends.every(({ isOpen }) => isOpen) &&
+    !isCut(cluster, connection, pair.nodes[0])
+  )
+    return true;
+  for (const { status, isReceived } of pair.streams.values())
+    if (status === "sent" && isReceived) return true;
+  return false;
+}
+
+function isMultiplexed({ protocol }: Link["options"]): boolean {
+  return protocol === "http2" || protocol === "http3";
 }
 
 function poolOf({ pair }: Link, client: NodeId): Pool {
@@ -182,11 +213,25 @@ function drain(link: Link, socket: Socket): void {
 
 function startStream(link: Link, stream: Stream, socket: Socket): void {
   const { cluster, options } = link;
+  // The server's idle time began one round trip before its GOAWAY can arrive.
+  const goawayUs = socket.idleSinceUs + (link.spec.idleTimeoutUs ?? Infinity);
+  const isIdle = socket.streams.size === 0 && socket.requests > 0 && socket.id !== link.pair.main;
+  if (
+    isMultiplexed(options) &&
+    isIdle &&
+    socket.hasIdledOut !== true &&
+    cluster.nowUs + socket.flows[0].rttUs >= goawayUs
+  ) {
+    socket.hasIdledOut = true;
+    socket.goawayCause = cluster.kernel.current;
+    cluster.network.triggered.add("idleTimeout");
+    schedule(link, goawayUs, { type: "goaway", socket: socket.id, node: socket.client });
+  }
   stream.socket = socket.id;
   socket.streams.add(stream.id);
   enterPhase(link, stream, phaseOf(socket));
   if (++socket.requests >= options.maxRequests) cluster.network.triggered.add("maxRequests");
-  if (socket.requests > options.maxRequests) {
+  if (socket.requests > options.maxRequests || socket.hasIdledOut === true) {
     // The client does not know yet that the server has sent GOAWAY, or is about to.
     stream.status = "refused";
     cluster.network.triggered.add("onGoaway");
@@ -268,7 +313,9 @@ export function onGoaway(link: Link, socket: Socket): void {
 export function onDelivered(link: Link, from: NodeId, message: Message): void {
   if (message.kind === "Request") {
     const stream = findStream(link, from, message as ClientRequest);
-    if (stream?.status === "sent") enterPhase(link, stream);
+    if (stream?.status !== "sent") return;
+    stream.isReceived = true;
+    enterPhase(link, stream);
   } else if (message.kind === "Response") {
     const stream = findStream(link, peerEnd(link.connection, from).node, message as ClientReply);
     if (stream?.status !== "answered") return;
@@ -331,10 +378,23 @@ export function isHeld({ status }: Stream): boolean {
 
 /** Drops the unsent messages of a node that has closed its end, and ends its streams. */
 export function closeSockets(link: Link, node: NodeId): void {
-  const { cluster, connection, pair } = link;
+  const { cluster, connection, pair, state } = link;
   for (const socket of pair.sockets.values()) new Sender(link, socket, node).close();
   for (const stream of pair.streams.values()) {
-    if (stream.client !== node) continue;
+    if (stream.client !== node) {
+      const { message } = stream.request;
+      if (
+        cluster.nodes[node]!.status !== "down" &&
+        (stream.status === "sent" || stream.status === "abandoned")
+      )
+        state.orphans.set(
+          node,
+          (state.orphans.get(node) ?? new Set<string>()).add(
+            `${keyOf(stream.client, message)} ${message.attempt}`,
+          ),
+        );
+      continue;
+    }
     if (isHeld(stream)) dropUnsent(cluster, node, peerEnd(connection, node).node, stream.request);
     enterPhase(link, stream, undefined, "disconnected");
     pair.sockets.get(stream.socket ?? 0)?.streams.delete(stream.id);

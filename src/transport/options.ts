@@ -95,6 +95,7 @@ type Key = keyof typeof transportFields;
 /** The settings as written. Durations are in microseconds, and sizes in bytes. */
 export type TransportSettings = z.output<z.ZodObject<typeof transportFields>> & {
   readonly receiveBuffer?: number | undefined;
+  readonly idleTimeout?: number | undefined;
 };
 
 export type TransportOptions = ReturnType<typeof resolveOptions>;
@@ -198,8 +199,8 @@ export function transportProblems(settings: TransportSettings): Problem[] {
   );
   check(
     "onGoaway",
-    settings.maxRequests !== undefined,
-    '"onGoaway" requires "maxRequests"',
+    (settings.maxRequests ?? settings.idleTimeout) !== undefined,
+    '"onGoaway" requires "maxRequests" or "idleTimeout"',
     "maxRequests: 1000",
   );
   check(

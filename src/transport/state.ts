@@ -29,6 +29,8 @@ export interface TransportState {
     number,
     { readonly server: NodeId; readonly client: NodeId; readonly extra: number }
   >;
+  /** For each server, the attempts that it received on a connection that has since closed. */
+  readonly orphans: Map<NodeId, Set<string>>;
   readonly counts: { handshakes: number; resumptions: number };
   /** The last ID that a socket, stream or transfer received. */
   lastId: number;
@@ -75,6 +77,8 @@ export interface Socket {
   isListed: boolean;
   /** Whether it takes no new streams. It closes when the last one ends. */
   isDraining: boolean;
+  /** Whether the server has sent `GOAWAY` because of its idle timeout. */
+  hasIdledOut?: true;
   /** The event in which the server sent `GOAWAY`, if it has. */
   goawayCause?: number;
 }
@@ -94,6 +98,8 @@ export interface Stream {
   socket: number | undefined;
   /** A stream is `refused` if it follows the last request of its socket, and `sent` once its request has a delivery event. */
   status: "waiting" | "refused" | "sending" | "sent" | "answered" | "abandoned";
+  /** Whether the server has received its request. */
+  isReceived?: true;
   /** Whether its request makes the server send `GOAWAY`. */
   isLast: boolean;
   /** The span of its current phase. */

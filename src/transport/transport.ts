@@ -2,7 +2,10 @@
 import { clone, fifoLength } from "../base/index.ts";
 import {
   endOf,
+  closeConnection,
+  dropUnsent,
   EventKind,
+  markUsed,
   peerEnd,
   tryAccept,
   type Cluster,
@@ -17,6 +20,8 @@ import {
   abandon,
   closeSockets,
   isHeld,
+  isOrphan,
+  keepsOpen,
   onDelivered,
   onGoaway,
   onLastRequest,
@@ -33,6 +38,7 @@ export function createTransport(cluster: Cluster): Transport {
     pairs: new Map(),
     tickets: new Map(),
     computing: new Map(),
+    orphans: new Map(),
     counts: { handshakes: 0, resumptions: 0 },
     lastId: 0,
   };
@@ -64,6 +70,11 @@ export function createTransport(cluster: Cluster): Transport {
     },
     send(connection, from, unsent) {
       const to = peerEnd(connection, from).node;
+      if (isOrphan(state, from, to, unsent.message)) {
+        dropUnsent(cluster, from, to, unsent);
+        if (!state.pairs.has(connection.id)) closeConnection(cluster, from, to);
+        return;
+      }
       if (!state.pairs.has(connection.id))
         state.pairs.set(connection.id, {
           nodes: [from, to],
@@ -84,6 +95,10 @@ export function createTransport(cluster: Cluster): Transport {
       const link = linkOf(connection);
       if (link !== undefined) onDelivered(link, from, message);
     },
+    keepsOpen(connection) {
+      const link = linkOf(connection);
+      return link !== undefined && keepsOpen(link);
+    },
     onClose(connection, node) {
       const link = linkOf(connection);
       if (link === undefined) return;
@@ -92,6 +107,7 @@ export function createTransport(cluster: Cluster): Transport {
     },
     onCrash(node) {
       state.tickets.delete(node);
+      state.orphans.delete(node);
       for (const [id, { server }] of state.computing) if (server === node) state.computing.delete(id);
     },
     endAttempt(node, peer, { session, id }, attempt) {
@@ -202,13 +218,10 @@ function hasFlowControl({ options }: Link): boolean {
 }
 
 /** Holds an event until `node` resumes. Returns false if it is not paused. */
-function deferIfPaused(
-  { nodes, nowUs }: Cluster,
-  packet: ConnectionEvent,
-  node: NodeId,
-  peer: NodeId,
-): boolean {
+function deferIfPaused(cluster: Cluster, packet: ConnectionEvent, node: NodeId, peer: NodeId): boolean {
+  const { nodes, nowUs } = cluster;
   if (nodes[node]!.status !== "paused") return false;
+  markUsed(cluster, nodes[node]!, "paused");
   nodes[node]!.backlog.push({ ...packet, node, peer, dueUs: nowUs, arrivalUs: nowUs });
   return true;
 }

@@ -58,6 +58,75 @@ function simulate(setup: Setup) {
 
 const burst = (count: number, ms = 0): number[] => new Array<number>(count).fill(ms);
 
+describe.each(["http1.1", "http2"])("over %s", (protocol) => {
+  test("a running request outlasts the idle timeout", () => {
+    const { ms, metrics } = simulate({
+      connections: `protocol: ${protocol}, idleTimeout: 2s`,
+      server: "serviceTime: 3s",
+      at: [0, 10_000],
+    });
+    expect([ms, metrics["handshakes"]]).toEqual([[3200, 13_200], 2]);
+  });
+
+  test("a server does not dial a caller whose connection has closed", () => {
+    const setup = { connections: `protocol: ${protocol}, closeOnTimeout: true`, server: "serviceTime: 3s" };
+    const { metrics, run } = simulate({ ...setup, policy: "timeout: 1s" });
+    expect(metrics["handshakes"]).toBe(1);
+    expect(run.cluster.connections!.size).toBe(0);
+  });
+
+  test("a fault that selects new connections blocks a replacement, but not an open connection", () => {
+    const { errors } = simulate({
+      connections: `protocol: ${protocol}, maxRequests: 2`,
+      at: [0, 2000, 4000],
+      policy: "timeout: 1s",
+      faults: "{ at: 1s, cut: [c, s], connections: new }",
+    });
+    expect(errors).toEqual(["ok", "ok", "timeout"]);
+  });
+
+  test.each([
+    ["pause: s", "at: 120ms, for: 1s"],
+    ["slow-node: s, factor: 10", "at: 0s, for: 1s"],
+  ])("%s has an effect if it only delays a handshake", (fault, span) => {
+    const connections = `protocol: ${protocol}, tls: 1.3, handshakeCpuTime: 10ms`;
+    const { ms, run } = simulate({ connections, faults: `{ ${span}, ${fault} }` });
+    expect(ms[0]).toBeGreaterThan(310);
+    expect(run.result({ omitsRecovery: true }).skippedFaults).toEqual([]);
+  });
+
+  test("only the bytes that are sent are billed", () => {
+    const bytesOf = (timeout: string): number => {
+      const text = textOf({
+        connections: `protocol: ${protocol}`,
+        server: "serviceTime: 0, responseSize: 10MB",
+        policy: `timeout: ${timeout}`,
+        link: "regions: { a: [s], b: [c] }",
+      });
+      const run = createRun(
+        open(text.replace(/metrics: .*/, "metrics: [traffic-cost]\nprices: { crossRegionGB: 1 }")),
+      );
+      run.advance();
+      return (run.result({ omitsRecovery: true }).metrics["traffic-cost"]! * 1e9) / (730 * 60);
+    };
+    expect(bytesOf("50s")).toBeCloseTo(10e6 + 100, 0);
+    // The request, and the flights of 150 ms and 250 ms.
+    expect(bytesOf("300ms")).toBeCloseTo(100 + 30 * 1460, 0);
+  });
+});
+
+test.each([
+  ["resend", [200, 1190], [200, 1400], "ok"],
+  ["fail", [200, 1190], [200, 1200], "rejected"],
+])("an HTTP/2 request that races with the idle timeout gets GOAWAY: %s", (onGoaway, early, late, error) => {
+  // The server responds at 150 ms and sends GOAWAY at 1,150 ms, which arrives at 1,200 ms.
+  const at = (ms: number) =>
+    simulate({ connections: `protocol: http2, idleTimeout: 1s, onGoaway: ${onGoaway}`, at: [0, ms] });
+  expect(at(1090).ms).toEqual(early);
+  expect([at(1110).ms, at(1110).errors[1]]).toEqual([late, error]);
+  expect(at(1210).ms).toEqual([200, 1410]);
+});
+
 describe("HTTP/1.1", () => {
   test("opens a connection per concurrent request, and reuses them", () => {
     const { ms, metrics } = simulate({ connections: "protocol: http1.1", at: [0, 0, 1000, 1000] });
@@ -355,7 +424,7 @@ test.each([
     "resumptionCpuTime",
     '"resumptionCpuTime" requires "resumption"',
   ],
-  ["protocol: http2, onGoaway: fail", "onGoaway", '"onGoaway" requires "maxRequests"'],
+  ["protocol: http2, onGoaway: fail", "onGoaway", '"onGoaway" requires "maxRequests" or "idleTimeout"'],
   [
     "protocol: tcp, congestion: reno, fastConvergence: false",
     "fastConvergence",

@@ -106,6 +106,8 @@ export function onSignal(
       schedule(nowUs + maxAgeUs!, signal);
       break;
     case "idleTimeout":
+      if (cluster.connections!.transport?.keepsOpen(connection) && end.activeUs + idleTimeoutUs! <= nowUs)
+        end.activeUs = nowUs;
       if (end.activeUs + idleTimeoutUs! <= nowUs) return "idleTimeout";
       schedule(end.activeUs + idleTimeoutUs!, signal);
       break;

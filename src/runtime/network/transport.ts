@@ -13,6 +13,8 @@ export interface Transport {
   onSignal(packet: ConnectionEvent): void;
   /** Called before a process handles a message. */
   onDelivered(connection: Connection, from: NodeId, message: Message): void;
+  /** Returns whether the idle timeout must leave a connection open, because it is in use or the transport closes it. */
+  keepsOpen(connection: Connection): boolean;
   /** Called after a node has closed its end. */
   onClose(connection: Connection, node: NodeId): void;
   onCrash(node: NodeId): void;

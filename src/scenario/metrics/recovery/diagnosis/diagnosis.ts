@@ -2704,7 +2704,7 @@ function describeDemand(
       : `${tense("can", "could")} serve ${formatNumber(capacity)} req/s${error > 2 * MARGIN ? " on average in this time, but that varies widely" : ""}`;
   const name = labelOf(limit.path.at(-1)!, limit.nodes);
   const ofChecks =
-    checks >= MARGIN * arrivals
+    checks > 0 && checks >= MARGIN * arrivals
       ? `, of which health checks ${tense("cause", "caused")} ${formatNumber(checks)} req/s`
       : "";
   // In charts, the offered load is the arrival rate. The estimate that includes held-back requests is the demand.
