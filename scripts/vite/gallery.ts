@@ -51,14 +51,17 @@ function documentModule(file: string): string {
   return `export const text = ${JSON.stringify(text)}; export const data = ${JSON.stringify(parseCached(text))};`;
 }
 
-/** The generated code restores the defaults that `indexEntry` omits. */
+/** The index is part of the first load, so it is compact. The generated code restores what `indexEntry` omits. */
 function indexModule(scenarios: readonly string[]): string {
+  const byTopic = Map.groupBy(scenarios, (file) => nameOf(file).split("/")[0]!);
+  const topics = Array.from(byTopic, ([topic, files]) => [topic, files.map(indexEntry)]);
   return `
-    export const gallery = ${JSON.stringify(scenarios.map(indexEntry))}.map((entry) => {
-      const [topic, name] = entry.name.split("/");
-      const lesson = entry.lesson === 1 ? "./" + name + ".md" : entry.lesson;
-      return { file: entry.name + ".yaml", concept: topic, seed: "${DEFAULT_SEED}", ...entry, lesson };
-    });
+    export const gallery = ${JSON.stringify(topics)}.flatMap(([topic, entries]) =>
+      entries.map(([baseName, title, { lesson = "./" + baseName + ".md", ...fields } = {}]) => {
+        const name = topic + "/" + baseName;
+        return { name, file: name + ".yaml", title, concept: topic, seed: "${DEFAULT_SEED}", lesson: lesson ?? undefined, ...fields };
+      }),
+    );
   `;
 }
 
@@ -71,20 +74,20 @@ function detailsModule(scenarios: readonly string[], courses: readonly string[])
   `;
 }
 
-/** Omits fields that have their default value. `lesson: 1` stands for the Markdown file with the scenario's own name. */
-function indexEntry(file: string): Fields {
-  const name = nameOf(file);
-  const [topic, baseName] = name.split("/");
-  const { title, concept, lesson, seed } = readYaml(file);
+/** Returns a scenario's base name, its title, and the fields that differ from their defaults. `lesson: null` means none. */
+function indexEntry(file: string): unknown[] {
+  const [topic, baseName] = nameOf(file).split("/");
+  const { title, concept, lesson = null, seed } = readYaml(file);
   const seedText = typeof seed === "number" || typeof seed === "string" ? String(seed) : DEFAULT_SEED;
-  return {
-    name,
-    title,
+  const fields = {
     concept: concept === topic ? undefined : concept,
     // An outage's lesson is generated from its entry in the catalog.
-    lesson: topic === "outages" || lesson === `./${baseName}.md` ? 1 : lesson,
+    lesson: topic === "outages" || lesson === `./${baseName}.md` ? undefined : lesson,
     seed: seedText === DEFAULT_SEED ? undefined : seedText,
   };
+  return Object.values(fields).every((value) => value === undefined)
+    ? [baseName, title]
+    : [baseName, title, fields];
 }
 
 function detailsEntry(file: string): Fields {
