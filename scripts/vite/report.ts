@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { gzipSync } from "node:zlib";
 import react from "@vitejs/plugin-react";
 import { build, type Plugin } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
@@ -15,7 +16,14 @@ export function report(): Plugin {
     resolveId: { filter: { id: /^virtual:report$/ }, handler: (source) => `\0${source}` },
     load: {
       filter: { id: /^\0virtual:report$/ },
-      handler: async () => `export default ${JSON.stringify(await buildTemplate())};`,
+      async handler() {
+        const html = await buildTemplate();
+        if (this.environment.config.consumer === "client") return `export default ${JSON.stringify(html)};`;
+        // Web servers compress the app's copy, but nothing compresses an installed package.
+        const packed = gzipSync(html, { level: 9 }).toString("base64");
+        return `import { gunzipSync } from "node:zlib";
+          export default gunzipSync(Buffer.from("${packed}", "base64")).toString();`;
+      },
     },
   };
 }

@@ -259,3 +259,31 @@ describe("bad input", () => {
       expect.stringContaining("it requires `method: polling`"),
     ]));
 });
+
+describe("the subscribers' lag", () => {
+  const summaryOf = (setup: Setup): string =>
+    resultOf(open(source({ until: "300.5s", ...setup }))).summary.title;
+
+  it("counts the messages that a slow subscriber has not processed", () =>
+    // At 10.01 s, it has processed the messages that it finished at 3.02, 5.02, 7.02 and 9.02 s.
+    expectMetrics({ subscribers: "count: 3, processingTime: 2s" }, { "subscriber-lag max": 10 - 4 }));
+
+  it.each([
+    ["deliveryTime: 200ms", "count: 10"],
+    ["deliveryTime: 200ms", "count: 10, method: long-polling, timeout: 1h"],
+    ["", "count: 10, processingTime: 2s"],
+  ])("is a growing backlog with { %s } and { %s }", (server, subscribers) => {
+    expect(summaryOf({ server, subscribers })).toBe("Backlog is still growing at the end");
+  });
+
+  it("is no backlog if the fan-out keeps up", () => {
+    expect(summaryOf({ server: "deliveryTime: 90ms", subscribers: "count: 10" })).toMatch(
+      /requests succeeded$/,
+    );
+  });
+});
+
+it("does not warn about a fault between the replicas of a server", () => {
+  const setup = { server: "replicas: 2", faults: "{ at: 1s, cut: [s1, s2] }" };
+  expect(warningsOf(open(source(setup)))).toEqual([]);
+});

@@ -35,6 +35,8 @@ export interface NetworkCapability<S, M> {
    * lost. The next message to that peer dials a new connection.
    */
   onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
+  /** Set by a service whose replicas send messages to each other. Those of a store always do. */
+  readonly messagesPeers?: true;
   /**
    * Runs the server's part of a TLS handshake, which needs `workUs` microseconds of CPU time, on the program's cores.
    * Returns true if it will call `Context.finishHandshake` with the positive `token`, and false if its cores are

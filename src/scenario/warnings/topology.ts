@@ -176,7 +176,7 @@ export class Topology {
       ...this.systems
         .filter(
           (system) =>
-            !isService(system) &&
+            (!isService(system) || system.program.network?.messagesPeers === true) &&
             !isController(system) &&
             (system.replicas.length > 1 || !programServesClients(system.program)),
         )

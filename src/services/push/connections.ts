@@ -75,6 +75,8 @@ export interface PushServerState {
   readonly waiting: Record<Job["kind"], number>;
   /** The messages in all send buffers. */
   buffered: number;
+  /** The number of streams and polls, and the sum of their positions. */
+  readonly open: { count: number; positions: number };
   published: number;
   overflows: number;
   /** The options that have had an effect. */
@@ -107,7 +109,7 @@ export function onSubscribe(state: PushServerState, node: NodeId, request: Subsc
     method,
     isNew,
     resumes,
-    position,
+    position: resumes ? position : Math.max(position, log.length),
     pushes: 0,
     sent: 0,
     consumed: 0,
@@ -116,6 +118,8 @@ export function onSubscribe(state: PushServerState, node: NodeId, request: Subsc
     isSilent: false,
   };
   connections[subscriber] = connection;
+  state.open.count++;
+  state.open.positions += connection.position;
   if (!isHeld) addJob(state, connection, ctx);
 }
 
@@ -236,6 +240,7 @@ function preparePush(state: PushServerState, connection: Connection, ctx: Contex
     connection.sent += count;
     state.buffered += count;
   }
+  state.open.positions += end - connection.position;
   connection.position = end;
   if (pushes > 0 && count === 0) return undefined;
   if (state.slice.after !== after || state.slice.publishedUs.length !== count)
@@ -285,7 +290,16 @@ function close(state: PushServerState, connection: Connection, ctx: Context): vo
   send(state.outbox, node, { kind: "Close", subscriber, id }, ctx);
 }
 
-function remove(state: PushServerState, { node, subscriber, sent, consumed }: Connection): void {
+function remove(state: PushServerState, { node, subscriber, sent, consumed, position }: Connection): void {
   state.peers.get(node)!.connections[subscriber] = undefined;
   state.buffered -= sent - consumed;
+  state.open.count--;
+  state.open.positions -= position;
+}
+
+/** Returns the mean number of messages that a stream or poll has yet to send, or has in its send buffer, rounded. */
+export function meanLag({ log, open, buffered }: PushServerState): number {
+  return open.count === 0
+    ? 0
+    : Math.max(0, Math.round(log.length + (buffered - open.positions) / open.count));
 }

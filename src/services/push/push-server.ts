@@ -24,6 +24,7 @@ import {
 } from "../../runtime/index.ts";
 import {
   fanOut,
+  meanLag,
   onClose,
   onConsumed,
   onDisconnect,
@@ -75,7 +76,7 @@ const pushServer: Program<PushServerState, ServerMessage | Packet, PushServerOpt
     } else catchUp(state, ctx);
     flush(state.outbox, ctx);
   },
-  network: { onDisconnect, sizeBytes },
+  network: { onDisconnect, sizeBytes, messagesPeers: true },
   timing: { workTimers: ["work"], ignoresWallClock: true },
   server: { unsupportedOperations: ["read", "cas"] },
   config: {
@@ -99,16 +100,22 @@ const pushServer: Program<PushServerState, ServerMessage | Packet, PushServerOpt
       "buffer-overflows": { kind: "counter", description: "times that a send buffer was full" },
       "buffered-messages": { kind: "gauge", description: "messages in the send buffers" },
       "queue-length": { kind: "gauge", description: "requests waiting for the CPU", role: "backlog" },
+      "subscriber-lag": {
+        kind: "gauge",
+        description: "messages by which the mean subscriber is behind",
+        role: "backlog",
+      },
     },
-    measure: ({ published, overflows, buffered, waiting }) => [
-      published,
-      overflows,
-      buffered,
-      waiting.accept + waiting.poll,
+    measure: (state) => [
+      state.published,
+      state.overflows,
+      state.buffered,
+      state.waiting.accept + state.waiting.poll,
+      meanLag(state),
     ],
     isSteady: () => true,
     saveAccounting: ({ log }) => log,
-    measureDown: () => [0, 0, 0, 0],
+    measureDown: () => [0, 0, 0, 0, 0],
   },
   display: {
     kind: "push-server",
@@ -156,6 +163,13 @@ export const entry = createProgramEntry({
       measure: "buffered-messages",
       description: "The greatest number of messages in all send buffers of one replica of a push server.",
     },
+    {
+      name: "subscriber-lag max",
+      kind: "max",
+      measure: "subscriber-lag",
+      description:
+        "The greatest number of messages by which the subscribers of one replica of a push server are behind on average, because of its CPU, the network or their own processing.",
+    },
   ],
 });
 
@@ -172,6 +186,7 @@ function start(options: PushServerOptions, log: AppendList<number>, ctx: Context
     running: [],
     waiting: { accept: 0, poll: 0, write: 0 },
     buffered: 0,
+    open: { count: 0, positions: 0 },
     published: 0,
     overflows: 0,
     triggered: {},
