@@ -5,6 +5,9 @@ import { diskOf, type Cluster, type Node } from "../runtime/index.ts";
 /** Deferred work is reported if it is more than this fraction of the work that was done. */
 export const MAX_DEFERRED = 0.1;
 
+/** The utilization above which a rise in write amplification is likely to saturate a disk. */
+const BUSY = 0.5;
+
 export interface StorageFindings {
   /** One sentence for each system whose writes stalled. */
   readonly stalls: readonly string[];
@@ -51,6 +54,23 @@ export function findStorageProblems(cluster: Cluster, nowUs: number): StorageFin
         "compaction-debt",
         ({ name }, { "compaction-debt": bytes = 0, "record-bytes": written = 0 }) =>
           bytes > MAX_DEFERRED * written && `the compactions of ${name} are ${formatMegabytes(bytes)} behind`,
+      ),
+      // Write amplification keeps rising until compactions have rewritten the last level.
+      ...worst(
+        "disk-busy-time",
+        (
+          { name },
+          {
+            "disk-busy-time": busyUs = 0,
+            compactions = 0,
+            "record-bytes": written = 0,
+            "live-bytes": live = 0,
+          },
+        ) =>
+          compactions > 0 &&
+          busyUs > BUSY * nowUs &&
+          written < live &&
+          `the disk of ${name} is over ${100 * BUSY}% busy, and its compactions may still grow, because the run wrote less than its ${formatMegabytes(live)} of data`,
       ),
     ],
   };

@@ -283,6 +283,14 @@ describe("the subscribers' lag", () => {
   });
 });
 
+it.each([
+  ["count: 2", 1],
+  ["count: 2, replicas: 2", 0],
+])("warns if subscribers share a connection with a protocol: %s", (subscribers, count) => {
+  const warnings = warningsOf(open(source({ subscribers, network: "connections: { protocol: tcp }" })));
+  expect(warnings.filter((warning) => warning.includes("share one connection"))).toHaveLength(count);
+});
+
 it("does not warn about a fault between the replicas of a server", () => {
   const setup = { server: "replicas: 2", faults: "{ at: 1s, cut: [s1, s2] }" };
   expect(warningsOf(open(source(setup)))).toEqual([]);

@@ -140,6 +140,19 @@ describe("other tools", () => {
     );
   });
 
+  it("the summary doubts a busy LSM tree that has not rewritten its data", () => {
+    const db =
+      "valueSize: 10kB, disk: { bandwidth: 4MB/s }, storage: { engine: lsm, dataSize: 200MB, memtableSize: 500kB }";
+    const users = "rate: 50/s, arrivals: constant, keys: 20000, mix: { write: 100 }, policy: {}";
+    const { summary } = runOf({ db, users }).result();
+    expect(JSON.stringify(summary)).toContain("its compactions may still grow");
+  });
+
+  it("the read latency of a sharded store with an engine gets no warning", () => {
+    const db = "disk: { readLatency: 1ms }, storage: { engine: hash }, shards: { count: 2 }";
+    expect(warningsOf(open(text(db))).join()).not.toContain("readLatency");
+  });
+
   it("a value size on a disk with limits gets no warning", () => {
     expect(warningsOf(open(text(`valueSize: 1kB, ${UNCACHED}`)))).toEqual([]);
   });

@@ -204,7 +204,9 @@ function systemFindings(
         "disk.fsyncLatency": noDisk,
         "disk.iops": noDisk,
         "disk.bandwidth": noDisk,
-        "disk.readLatency": settings.storage === undefined && "only a storage engine reads from the disk",
+        "disk.readLatency":
+          valueAtPath(topology.scenario.written, [...path, "storage"]) === undefined &&
+          "only a storage engine reads from the disk",
         "disk.flushInterval":
           noDisk || (settings.disk.flushInterval !== undefined && !crashes && "no node crashes"),
         ...Object.fromEntries(clocks),

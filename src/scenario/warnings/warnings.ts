@@ -32,7 +32,7 @@ import { assumptionWarnings } from "./assumptions.ts";
 import { costWarnings } from "./cost.ts";
 import { historySizeWarnings } from "./history-size.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
-import { ineffectiveSettings } from "./ineffective-settings.ts";
+import { ineffectiveSettings, linksOf } from "./ineffective-settings.ts";
 import { minLatencies } from "./min-latency.ts";
 import { eventuallyReached, isService, isSystem, reachedSystems, settingsOf, Topology } from "./topology.ts";
 
@@ -85,6 +85,7 @@ export function warningsOf(
       ...undeployedVersions(system, scenario),
       ...unusedShards(system, scenario),
       ...unmovedData(system, scenario),
+      ...sharedTransport(system, topology),
     ]),
     ...restartWarnings(topology),
     ...batchWarnings(topology),
@@ -278,6 +279,17 @@ function listedSpares(system: System, topology: Topology): string[] {
     );
     return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `healthCheck` to the balancer.");
   });
+}
+
+function sharedTransport({ name, program, settings, replicas }: System, topology: Topology): string[] {
+  const isShared =
+    (program.timing?.actors?.(settings.options) ?? 0) > replicas.length &&
+    linksOf(topology).some(([, link]) => valueAtPath(link, ["connections", "protocol"]) !== undefined);
+  return isShared
+    ? [
+        `The subscribers on each node of "${name!}" share one connection, with one handshake and one congestion window. Set \`acceptTime\` on the server for the CPU time of each subscriber's handshake, or add \`replicas\`.`,
+      ]
+    : [];
 }
 
 function unmovedData({ settings, path }: System, { document }: Scenario): string[] {

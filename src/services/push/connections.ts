@@ -297,9 +297,7 @@ function remove(state: PushServerState, { node, subscriber, sent, consumed, posi
   state.open.positions -= position;
 }
 
-/** Returns the mean number of messages that a stream or poll has yet to send, or has in its send buffer, rounded. */
-export function meanLag({ log, open, buffered }: PushServerState): number {
-  return open.count === 0
-    ? 0
-    : Math.max(0, Math.round(log.length + (buffered - open.positions) / open.count));
+/** Returns the mean number of messages that a stream or poll has yet to send, rounded. */
+export function meanLag({ log, open }: PushServerState): number {
+  return open.count === 0 ? 0 : Math.max(0, Math.round(log.length - open.positions / open.count));
 }

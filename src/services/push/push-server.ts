@@ -102,7 +102,7 @@ const pushServer: Program<PushServerState, ServerMessage | Packet, PushServerOpt
       "queue-length": { kind: "gauge", description: "requests waiting for the CPU", role: "backlog" },
       "subscriber-lag": {
         kind: "gauge",
-        description: "messages by which the mean subscriber is behind",
+        description: "messages not yet sent, per subscriber",
         role: "backlog",
       },
     },
@@ -168,7 +168,7 @@ export const entry = createProgramEntry({
       kind: "max",
       measure: "subscriber-lag",
       description:
-        "The greatest number of messages by which the subscribers of one replica of a push server are behind on average, because of its CPU, the network or their own processing.",
+        "The greatest mean number of messages per subscriber that one replica of a push server has yet to send, or that one node of subscribers has received but not processed.",
     },
   ],
 });

@@ -70,6 +70,11 @@ const subscribers: Program<SubscribersState, SubscriptionMessage | Packet, Subsc
         description: "subscribers that have yet to reconnect after a failure",
         role: "backlog",
       },
+      "subscriber-lag": {
+        kind: "gauge",
+        description: "messages not yet processed, per subscriber",
+        role: "backlog",
+      },
       "delivery-latency": { kind: "gauge", description: "latency of the deliveries at this instant, µs" },
     },
     measure: (state, nowUs) => [
@@ -80,6 +85,7 @@ const subscribers: Program<SubscribersState, SubscriptionMessage | Packet, Subsc
       state.latencyUs,
       state.connected,
       state.reconnecting,
+      Math.round(state.unprocessed / state.subscribers.length),
       state.peakAtUs === nowUs ? state.peakLatencyUs : 0,
     ],
     isSteady: ({ peakAtUs }, nowUs) => peakAtUs < nowUs,

@@ -27,6 +27,8 @@ interface Subscriber {
   current: Push | undefined;
   done: number;
   inbox: Fifo<Push> | undefined;
+  /** The messages of `current` and `inbox` that are not processed yet. */
+  unprocessed: number;
   /** The time at which an open request fails unless something arrives. Its timer is moved only when it fires. */
   deadlineUs: number;
   heartbeatUs: number;
@@ -45,6 +47,8 @@ export interface SubscribersState {
   connected: number;
   reconnecting: number;
   delivered: number;
+  /** The messages that have arrived in order and are not processed yet. */
+  unprocessed: number;
   missed: number;
   requests: number;
   reconnects: number;
@@ -80,6 +84,7 @@ export function createSubscribers(options: SubscribersOptions, ctx: Context): Su
         current: undefined,
         done: 0,
         inbox: undefined,
+        unprocessed: 0,
         deadlineUs: 0,
         heartbeatUs: 0,
         backoffs: 0,
@@ -96,6 +101,7 @@ export function createSubscribers(options: SubscribersOptions, ctx: Context): Su
     connected: 0,
     reconnecting: 0,
     delivered: 0,
+    unprocessed: 0,
     missed: 0,
     requests: 0,
     reconnects: 0,
@@ -193,6 +199,7 @@ function onPush(state: SubscribersState, one: Subscriber, push: Push, ctx: Conte
   for (let next: Push | undefined = push; next !== undefined; next = one.early?.get(one.pushes)) {
     one.early?.delete(one.pushes);
     one.pushes++;
+    addUnprocessed(state, one, next.publishedUs.length);
     if (one.current === undefined) begin(state, one, next);
     else enqueue((one.inbox ??= createFifo()), next);
   }
@@ -234,9 +241,15 @@ function deliver(state: SubscribersState, one: Subscriber, ctx: Context): void {
   one.position = after + one.done;
   if (index > 0) one.consumed++;
   state.delivered++;
+  addUnprocessed(state, one, -1);
   state.latencyUs += latencyUs;
   state.peakLatencyUs = Math.max(latencyUs, state.peakAtUs === nowUs ? state.peakLatencyUs : 0);
   state.peakAtUs = nowUs;
+}
+
+function addUnprocessed(state: SubscribersState, one: Subscriber, count: number): void {
+  one.unprocessed += count;
+  state.unprocessed += count;
 }
 
 function setStatus(state: SubscribersState, one: Subscriber, status: "connected" | "reconnecting"): void {
@@ -270,6 +283,7 @@ function fail(state: SubscribersState, one: Subscriber, ctx: Context): void {
   endRequest(state, one, ctx);
   ctx.cancelTimer("process", one.index);
   one.current = one.inbox = one.early = undefined;
+  addUnprocessed(state, one, -one.unprocessed);
   setStatus(state, one, "reconnecting");
   state.failures++;
   if (wasConnected && backoffFrom === "attempt") return ctx.setTimer("request", 0, one.index);
