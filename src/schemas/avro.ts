@@ -1,7 +1,7 @@
 /** Apache Avro ("Schema Resolution" in its specification). A reader knows the writer's schema, and matches fields by name. */
 import { signed, sourceByName, type FormatRules } from "./format.ts";
 
-/** The other types as which each type can be read. */
+/** The types to which each type can be promoted. */
 const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
   int: ["long", "float", "double"],
   long: ["float", "double"],

@@ -12,7 +12,7 @@ export type Decoded = { readonly value: Datum | bigint } | "absent" | "error";
 /** The resolution rules of one encoding. */
 export interface FormatRules {
   readonly types: Readonly<Record<string, TypeInfo>>;
-  /** The keys of a field that only some formats have, and that this one has. */
+  /** The format-specific field keys that this format supports. */
   readonly keys: readonly (keyof Field)[];
   /** Returns the name of the writer's field from which the reader's field `name` is read, if there is one. */
   sourceOf(name: string, field: Field, writer: Fields): string | undefined;

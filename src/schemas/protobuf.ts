@@ -31,6 +31,9 @@ export const protobuf: FormatRules = {
     Object.keys(writer).find((name) => writer[name]!.number === number),
   decode(value, writer, reader) {
     const { wire } = TYPES[writer.type]!;
+    // The absence of an enum means its first symbol, so a reader with another first symbol gets a wrong one.
+    if (value === writer.symbols?.[0] && (reader.symbols?.[0] ?? value) !== value)
+      return { value: zeroOf(reader) };
     // A zero value is not sent, and a field with another wire type is skipped as unknown.
     if (value === zeroOf(writer) || wire !== TYPES[reader.type]!.wire) return "absent";
     if (wire === "len") return { value };

@@ -43,7 +43,7 @@ function checkField(field: Field, format: Format, at: OptionPath): OptionProblem
   }
   const foreign = Array.from(new Set(Object.values(FORMATS).flatMap((rules) => rules.keys)))
     .filter((key) => field[key] !== undefined && !keys.includes(key))
-    .map((key) => keyProblem(at, key, `does not exist in the format ${format}`));
+    .map((key) => keyProblem(at, key, `is not supported with the format ${format}`));
   if (foreign.length > 0) return foreign;
   if (type !== "enum" && (symbols ?? enumDefault) !== undefined)
     return [keyProblem(at, symbols === undefined ? "enumDefault" : "symbols", "requires `type: enum`")];
@@ -109,7 +109,7 @@ function checkAliases(fields: Fields, at: OptionPath): OptionProblem[] {
     aliases.flatMap((alias, index) => {
       const owner = owners.get(alias);
       owners.set(alias, owner ?? name);
-      const problem = `"${alias}" already names the field "${owner}"`;
+      const problem = `the alias "${alias}" conflicts with the field "${owner}"`;
       return owner === undefined
         ? []
         : { option: [...at, name, "aliases", index], problem, found: alias, accepted: [] };

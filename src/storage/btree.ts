@@ -8,6 +8,7 @@ import { clamp, countLeading, PersistentMap } from "../base/index.ts";
 import type { Engine, PageOrigin, Pages } from "./engine.ts";
 import { HASHED_SPAN, hashPosition, type KeySpace } from "./key-space.ts";
 import type { BTreeOptions } from "./options.ts";
+import { countKeysUpTo } from "./sorted-files.ts";
 
 /** The size of a key with a page number, and of an entry of a secondary index. */
 const BRANCH_BYTES = 16;
@@ -80,7 +81,7 @@ export function createBTree(options: BTreeOptions, space: KeySpace): Engine<BTre
       path.push(
         branch === undefined
           ? preloadedChild(shapes[tree]!, level, id, position)
-          : branch.children[countUpTo(branch.keys, position)]!,
+          : branch.children[countKeysUpTo(branch.keys, position)]!,
       );
     }
   }
@@ -98,7 +99,7 @@ export function createBTree(options: BTreeOptions, space: KeySpace): Engine<BTre
       state.pages.get(path.at(-1 - level)!) ?? preloadedPage(shape, level, path.at(-1 - level)!);
     const old = pageAt(0) as Leaf;
     let id = path.at(-1)!;
-    const leaf = { ...old, keys: old.keys.toSpliced(countUpTo(old.keys, position), 0, position) };
+    const leaf = { ...old, keys: old.keys.toSpliced(countKeysUpTo(old.keys, position), 0, position) };
     if (leaf.preloaded + leaf.keys.length <= shape.leafCapacity) return void store(id, leaf);
     tree.leaves++;
     const isLast = path.every(
@@ -236,8 +237,8 @@ interface Split<Page> {
 }
 
 /**
- * Splits a leaf in the middle. If `appended`, the new key of the tree's last leaf, is its highest, only that key
- * moves. Inserts in order then leave full pages, as in InnoDB.
+ * Splits a leaf in the middle. If the new key, `appended`, is the highest in the tree, only that key moves to the new
+ * leaf. Inserts in order then leave full pages, as in InnoDB.
  */
 function splitLeaf(
   { first, preloaded, keys }: Leaf,
@@ -255,8 +256,4 @@ function splitLeaf(
     key,
     right: { first: first + leftOld, preloaded: preloaded - leftOld, keys: keys.slice(leftKeys) },
   };
-}
-
-function countUpTo(sorted: readonly number[], position: number): number {
-  return countLeading(sorted.length, (at) => sorted[at]! <= position);
 }

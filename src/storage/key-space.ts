@@ -20,7 +20,7 @@ export interface KeySpace {
   isPreloaded(position: number): boolean;
 }
 
-/** A key such as `k12` is the 12th record. A key without a number counts as one of the first. */
+/** A key such as `k12` is the 12th record. A key without a number is treated as one of the first records. */
 export function createKeySpace(
   order: "hashed" | "numeric",
   dataBytes: number,

@@ -32,7 +32,7 @@ interface LsmState {
   immutable: FileContent | undefined;
   /** The runs of each level, newest first. */
   readonly levels: Run[][];
-  /** The keys that the run has added. */
+  /** The keys inserted during the simulation. */
   readonly inserted: PersistentMap<number, true>;
   nextPageId: number;
   /** The number of records in all files. */

@@ -4,7 +4,8 @@ import type { PageOrigin } from "./engine.ts";
  * A cache of pages with CLOCK eviction (Corbató 1968), as plain data.
  *
  * A run starts with a full cache, but does not list its pages. Whether a preloaded page is among those `unlisted` pages
- * is decided when it is first used. They are older than all listed pages, so they are evicted first.
+ * is decided when it is first used. They are older than all listed pages, so they are evicted first. These
+ * pages and the dirty bits are why it does not use the eviction policies of the `cache` program.
  */
 export interface PageCache {
   readonly capacity: number;

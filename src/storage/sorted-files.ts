@@ -29,7 +29,7 @@ export function fileOf(keys: Float64Array): FileContent {
   return { min: keys[0]!, max: keys.at(-1)!, keys, preloaded: 0, isBase: false };
 }
 
-export function countKeysUpTo(keys: Float64Array, position: number): number {
+export function countKeysUpTo(keys: ArrayLike<number>, position: number): number {
   return countLeading(keys.length, (at) => keys[at]! <= position);
 }
 

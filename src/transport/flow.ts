@@ -365,7 +365,7 @@ export class Sender {
     return isStream && this.#link.options.protocol === "http3" ? id : 0;
   }
 
-  /** Puts bytes on the link, and returns the segments that it loses. `kind` is that of their message. */
+  /** Puts bytes on the link, and returns the segments that it loses. `kind` is the message kind. */
   #transmit(flight: OpenFlight, bytes: number, kind: string): Pick<Hole, "sequence" | "bytes">[] {
     const { flow } = this;
     const { cluster, connection, options } = this.#link;
@@ -446,7 +446,7 @@ export class Sender {
   }
 }
 
-/** The conditions that a flight meets. */
+/** The network conditions for one flight. */
 interface Path {
   readonly receivedUs: number;
   readonly rttUs: number;

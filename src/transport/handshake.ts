@@ -83,7 +83,7 @@ function retryIfLost(link: Link, socket: Socket, from: NodeId, to: NodeId): bool
     network.dropReason ||
     network.sampleFilterDrop(connection, from, to) ||
     isCut(cluster, connection, from) ||
-    // A fault that selects new connections goes by the age of the socket.
+    // For faults that affect only new connections, use the time at which the socket opened.
     network.blocks({ ...connection, openedUs: socket.openedUs })
   ))
     return false;

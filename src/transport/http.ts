@@ -119,12 +119,12 @@ export function isOrphan({ orphans }: TransportState, from: NodeId, to: NodeId, 
 }
 
 /**
- * A connection with a running request is not idle. A multiplexed one ends with `GOAWAY`, as long as that can reach the
- * client, which `startStream` and `findAvailable` model.
+ * Returns whether the idle timeout must leave the connection open: a request is running, or the server can close it with
+ * `GOAWAY` instead (see `startStream`).
  */
 export function keepsOpen({ cluster, connection, options, pair }: Link): boolean {
   if (
-    isMultiplexed(options) &&
+    options.isMultiplexed &&
     pair.main === undefined &&
     connection.ends.every(({ isOpen }) => isOpen) &&
     !isCut(cluster, connection, pair.nodes[0])
@@ -133,10 +133,6 @@ export function keepsOpen({ cluster, connection, options, pair }: Link): boolean
   for (const { status, isReceived } of pair.streams.values())
     if (status === "sent" && isReceived) return true;
   return false;
-}
-
-function isMultiplexed({ protocol }: Link["options"]): boolean {
-  return protocol === "http2" || protocol === "http3";
 }
 
 function poolOf({ pair }: Link, client: NodeId): Pool {
@@ -160,7 +156,7 @@ function assignStreams(link: Link, client: NodeId): void {
     if (socket === undefined) {
       const isFull = pool.size >= options.maxConnections;
       if (pool.size > 0) cluster.network.triggered.add("maxStreams");
-      // With multiplexing, the default is 1, so the setting also acts by allowing a second socket.
+      // With multiplexing, the default is 1, so opening a second socket also counts as an effect of the setting.
       if (isFull || (pool.size > 0 && options.protocol !== "http1.1"))
         cluster.network.triggered.add("maxConnections");
       if (isFull) return;
@@ -213,11 +209,11 @@ function drain(link: Link, socket: Socket): void {
 
 function startStream(link: Link, stream: Stream, socket: Socket): void {
   const { cluster, options } = link;
-  // The server's idle time began one round trip before its GOAWAY can arrive.
+  // A request sent within one round trip of the idle timeout crosses the server's GOAWAY.
   const goawayUs = socket.idleSinceUs + (link.spec.idleTimeoutUs ?? Infinity);
   const isIdle = socket.streams.size === 0 && socket.requests > 0 && socket.id !== link.pair.main;
   if (
-    isMultiplexed(options) &&
+    options.isMultiplexed &&
     isIdle &&
     socket.hasIdledOut !== true &&
     cluster.nowUs + socket.flows[0].rttUs >= goawayUs

@@ -113,6 +113,7 @@ export function resolveOptions(settings: TransportSettings) {
     maxConnections: settings.maxConnections ?? (isMultiplexed ? 1 : Infinity),
     maxStreams: settings.maxStreams ?? (isMultiplexed ? Infinity : 1),
     maxRequests: settings.maxRequests ?? Infinity,
+    isMultiplexed,
     onGoaway: settings.onGoaway ?? "resend",
     streamWindowBytes: settings.streamWindow ?? Infinity,
     connectionWindowBytes: settings.connectionWindow ?? Infinity,

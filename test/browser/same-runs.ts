@@ -40,6 +40,11 @@ export const sample = [
   "replication/planned-switchover.yaml",
   "services/pooler-backoff.yaml",
   "outages/galera-no-first-committer.yaml",
+  "storage/erased-user-returns.yaml",
+  "storage/secondary-indexes.yaml",
+  "messages/polling-or-push.yaml",
+  "network/head-of-line-blocking.yaml",
+  "services/reused-field-number.yaml",
 ];
 
 /**

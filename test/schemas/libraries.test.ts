@@ -139,13 +139,16 @@ test("protobuf: outcomes are those of protobufjs", () => {
   const common = compare("protobuf", (writer, reader) => {
     const read = throughProtobufjs(writer, reader);
     return worstOf(
-      Object.entries(reader).map(([name, { type, symbols, aliases }]) => {
+      Object.entries(reader).map(([name, { type, number, symbols, aliases }]) => {
         const meant = writer[aliases?.[0] ?? name];
         const value = read[name];
         const zero = symbols?.[0] ?? (type === "string" || type === "bytes" ? "" : 0);
         if (symbols !== undefined && typeof value === "number") return "defaulted";
         if (meant !== undefined && textOf(sent(meant)) === textOf(value ?? zero)) return "correct";
-        return value === undefined ? "defaulted" : "misread";
+        // The application sees the reader's first symbol where the writer meant its own.
+        const source = Object.values(writer).find((field) => field.number === number);
+        const isOtherSymbol = symbols !== undefined && source?.symbols !== undefined && sent(source) !== zero;
+        return value === undefined && !isOtherSymbol ? "defaulted" : "misread";
       }),
     );
   });

@@ -15,6 +15,9 @@ const SCHEMAS = `schemas:
       added: { amount: { number: 1, type: int32 }, note: { number: 2, type: string } }
       dollars: { amount: { number: 1, type: int32, unit: dollars } }
       cents: { amount: { number: 1, type: int32, unit: cents } }
+      renamed: { total: { number: 1, type: int32, aliases: [amount] } }
+      paid: { status: { number: 3, type: enum, symbols: [PAID, REFUNDED], values: [PAID] } }
+      reordered: { status: { number: 3, type: enum, symbols: [REFUNDED, PAID] } }
       wide: { amount: { number: 1, type: int64, values: [1, 2, 3, 4294967301] } }
   user:
     format: avro
@@ -49,6 +52,8 @@ describe.each([
   ["order.v1", "order.zigzag", [1, 0, 1, 0]],
   ["order.cents", "order.dollars", [1, 0, 1, 0]],
   ["order.cents", "order.v1", [1, 0, 0, 0]],
+  ["order.renamed", "order.v1", [1, 0, 0, 0]],
+  ["order.paid", "order.reordered", [1, 0, 1, 0]],
   ["user.v1", "user.v2", [1, 0, 0, 1]],
   ["user.v1", "order.v1", [0, 0, 0, 0]],
 ])("written as %s and read as %s", (from, to, counts) => {
@@ -207,10 +212,10 @@ ${more}`,
     [
       "protobuf",
       "a: { number: 1, type: int32, default: 1 }",
-      "`default` does not exist in the format protobuf",
+      "`default` is not supported with the format protobuf",
     ],
     ["protobuf", "a: { number: 1, type: uint32, values: [-1] }", "-1 is not a value of this uint32 field"],
-    ["avro", "a: { number: 1, type: int }", "`number` does not exist in the format avro"],
+    ["avro", "a: { number: 1, type: int }", "`number` is not supported with the format avro"],
     [
       "avro",
       "a: { type: int, default: null }",
@@ -224,7 +229,11 @@ ${more}`,
       '"PAYD" is not a value of this enum field (PAID?)',
     ],
     ["json", "a: { type: string, symbols: [A] }", "`symbols` requires `type: enum`"],
-    ["json", "a: { type: string }, b: { type: string, aliases: [a] }", '"a" already names the field "a"'],
+    [
+      "json",
+      "a: { type: string }, b: { type: string, aliases: [a] }",
+      'the alias "a" conflicts with the field "a"',
+    ],
   ])("%s: %s", (format, fields, problem) => {
     expect(errorsOf(schema(format, fields))).toEqual([`3: ${problem}`]);
   });

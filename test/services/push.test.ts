@@ -147,7 +147,7 @@ describe("slow consumers", () => {
   it.each([
     ["websocket", 1],
     ["sse", 8],
-  ])("with %s, buffers %d messages for a subscriber that has vanished", (method, buffered) =>
+  ])("with %s, the buffer for a vanished subscriber has size %d", (method, buffered) =>
     expectMetrics(
       {
         server: "heartbeatInterval: 400ms",
@@ -276,7 +276,7 @@ describe("the subscribers' lag", () => {
     expect(summaryOf({ server, subscribers })).toBe("Backlog is still growing at the end");
   });
 
-  it("is no backlog if the fan-out keeps up", () => {
+  it("does not count as a backlog when the fan-out keeps up", () => {
     expect(summaryOf({ server: "deliveryTime: 90ms", subscribers: "count: 10" })).toMatch(
       /requests succeeded$/,
     );

@@ -17,13 +17,16 @@ describe("a B-tree", () => {
     expect(measure({ db, users: uniform("read", 10, 50) }, "read-amplification")).toEqual([pages]);
   });
 
-  it.each([0.1, 0.5, 0.9])("misses as often as its data exceeds a cache of %d times its size", (share) => {
-    // 10,000 full leaves.
-    const db = btree(`keyOrder: numeric, pageSize: 10kB, dataSize: 100MB, cacheSize: ${100 * share}MB`);
-    const setup = { db, users: uniform("read", 2_000), until: "15s" };
-    for (const misses of measure(setup, "read-amplification to 1s", "read-amplification from 10s"))
-      expect(Math.abs(misses - (1 - share))).toBeLessThan(0.03);
-  });
+  it.each([0.1, 0.5, 0.9])(
+    "misses in proportion to the uncached data when the cache holds %d of it",
+    (share) => {
+      // 10,000 full leaves.
+      const db = btree(`keyOrder: numeric, pageSize: 10kB, dataSize: 100MB, cacheSize: ${100 * share}MB`);
+      const setup = { db, users: uniform("read", 2_000), until: "15s" };
+      for (const misses of measure(setup, "read-amplification to 1s", "read-amplification from 10s"))
+        expect(Math.abs(misses - (1 - share))).toBeLessThan(0.03);
+    },
+  );
 
   it("fills its leaves if keys arrive in order", () => {
     const db = btree("keyOrder: numeric, pageSize: 1500B");

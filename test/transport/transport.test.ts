@@ -3,6 +3,8 @@ import { describe, expect, test } from "vitest";
 import { formatInputError, valuesOf } from "../../src/base/index.ts";
 import { createRun, parseScenario, untriggeredSettings, warningsOf } from "../../src/scenario/index.ts";
 import { RunData, createSession } from "../../src/session/index.ts";
+import { createWindow, reduceWindow } from "../../src/transport/congestion.ts";
+import { resolveOptions } from "../../src/transport/options.ts";
 import { open } from "../scenario/open.ts";
 
 interface Setup {
@@ -224,7 +226,7 @@ describe("HTTP/2", () => {
     expect(new Set(errors)).toEqual(new Set(["ok"]));
   });
 
-  test("fails them with onGoaway: fail", () => {
+  test("fails refused requests with onGoaway: fail", () => {
     const { errors } = simulate({
       ...goaway,
       connections: "protocol: http2, maxRequests: 2, onGoaway: fail",
@@ -276,6 +278,19 @@ describe("HTTP/2", () => {
 });
 
 describe("transfers", () => {
+  test.each([
+    [true, 80 * 0.85],
+    [false, 80],
+  ])(
+    "with fastConvergence: %s, a loss at 80 segments after one at 100 lowers the plateau to %d",
+    (fastConvergence, plateau) => {
+      const options = resolveOptions({ protocol: "tcp", segmentSize: 1, fastConvergence });
+      const window = { ...createWindow(options), cwnd: 80, maxWindow: 100 };
+      reduceWindow(window, options);
+      expect([window.maxWindow, window.cwnd]).toEqual([expect.closeTo(plateau), expect.closeTo(80 * 0.7)]);
+    },
+  );
+
   test("a long transfer fills the link, and does not time out", () => {
     const { ms } = simulate({
       connections: "protocol: tcp, timeout: 2s, idleTimeout: 1s",

@@ -214,7 +214,11 @@ function onSegment(state: BackupState, { log }: Segment, ctx: Context): void {
   );
   if (dropped > 0) {
     state.observed.hasGap = true;
-    ctx.annotate("archive-gap", `misses ${dropped} log entries that the store has dropped`, dropped);
+    ctx.annotate(
+      "archive-gap",
+      `has a gap, because the store dropped ${pluralize(dropped, "log record")}`,
+      dropped,
+    );
   }
   save(state, { segments: [...segments, { from: archived + dropped, log }], archived: log.length }, ctx);
   ctx.annotate("archive", `archives the log up to ${log.length}`, log.length);

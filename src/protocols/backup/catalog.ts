@@ -1,5 +1,5 @@
 /** What a repository holds, and what it can restore from that. The rules follow pgBackRest and PostgreSQL. */
-import { err, formatInstant, ok, valueAt, valuesOf, type Result } from "../../base/index.ts";
+import { err, formatInstant, ok, sum, valueAt, valuesOf, type Result } from "../../base/index.ts";
 import type { Backup, LogPrefix } from "./messages.ts";
 
 export interface StoredBackup extends Backup {
@@ -76,16 +76,16 @@ export function planRestore(
   const archived = valuesOf(timeline.entries, base.length, length);
   const reached = targetUs === undefined ? -1 : archived.findIndex(({ timeUs }) => timeUs! > targetUs);
   if (targetUs !== undefined && hasArchive && reached < 0)
-    return err(`the archive has no commit after ${formatInstant(targetUs)} that is connected to a backup`);
+    return err(`the archived log ends or has a gap before it passes ${formatInstant(targetUs)}`);
   return ok({
     log: { entries: timeline.entries, length: reached < 0 ? length : base.length + reached },
     baseLength: base.length,
-    baseBytes: chain.reduce((sum, { bytes }) => sum + bytes, 0),
+    baseBytes: sum(chain.map(({ bytes }) => bytes)),
     endsAtGap: reached < 0 && length < timeline.length,
   });
 }
 
-/** Removes each full backup whose dependents all started by `limitUs`, and the log that only those needed. */
+/** Removes each backup chain whose last backup started by `limitUs`, and the log that no remaining backup needs. */
 export function expire(catalog: Catalog, limitUs: number): Catalog {
   const first = catalog.backups.findLastIndex(
     ({ isFull }, at) => isFull && at > 0 && catalog.backups[at - 1]!.startedUs <= limitUs,

@@ -53,7 +53,7 @@ export const backupOptions = z.strictObject({
   pointInTime: positiveDuration
     .optional()
     .describe(
-      "The time whose state the command `restore` recovers. Default: the latest that the repository has.",
+      "The point in time to which the command `restore` recovers the data. Default: the latest that the repository has.",
     ),
 });
 
@@ -105,14 +105,14 @@ export function backupProblems(
   )
     report(
       "incrementalInterval",
-      "`fullInterval` must be a larger multiple of this interval",
+      "`incrementalInterval` must be shorter than `fullInterval` and divide it evenly",
       incrementalInterval,
       `a divisor of ${formatDuration(fullInterval)}`,
     );
   if (maxArchiveLag !== undefined && maxArchiveLag < (archiveInterval ?? Infinity))
     report(
       "maxArchiveLag",
-      "`maxArchiveLag` requires an `archiveInterval` that is at most as long",
+      "`maxArchiveLag` requires `archiveInterval` and must not be shorter than it",
       maxArchiveLag,
       "at least `archiveInterval`",
     );

@@ -23,8 +23,8 @@ import {
 import type { PushServerOptions } from "./options.ts";
 
 /**
- * Behind a long queue, several jobs finish together, so that their messages share a packet. Such a round ends once it
- * has either this duration or this fraction of the waiting jobs, which bounds the error in their latency.
+ * Behind a long queue, several jobs finish together, so that their messages share a packet. A round ends when it
+ * reaches `durationUs` or holds `fraction` of the waiting jobs. This bounds the latency error.
  */
 const ROUND = { durationUs: 1_000, fraction: 0.01 };
 

@@ -136,7 +136,7 @@ export const subscribersOptions = z.strictObject({
   timeout: positiveDuration
     .prefault("20s")
     .describe(
-      "Maximum wait for a response. A stream or long poll fails after this time plus the server's `heartbeatInterval` of silence.",
+      "Maximum wait for a response. A stream or long poll fails if nothing arrives for this time plus the server's `heartbeatInterval`.",
     ),
   reconnect: z
     .strictObject({

@@ -21,7 +21,7 @@ interface Subscriber {
   /** The `Push` messages of the request that have arrived in order, and the count to report in `Consumed`. */
   pushes: number;
   consumed: number;
-  /** Those that have overtaken an earlier one, by index. This requires a network without `connections`. */
+  /** `Push` messages that arrived out of order, by index. This happens only without `network.connections`. */
   early: Map<number, Push> | undefined;
   /** The `Push` that is being processed, the number of its messages that are done, and those that wait behind it. */
   current: Push | undefined;
@@ -58,7 +58,7 @@ export interface SubscribersState {
   /** The greatest latency of the deliveries at `peakAtUs`, which is the time of the latest delivery. */
   peakLatencyUs: number;
   peakAtUs: number;
-  /** Describes the first response that went back to messages that its subscriber had already passed. */
+  /** Describes the first response that repeated or reordered messages. */
   violation: string | undefined;
 }
 

@@ -86,7 +86,7 @@ describe("a restore", () => {
     expect(run({ vault: "archiveInterval: 250ms", faults }).metrics["rpo"]).toBe(0);
   });
 
-  it("is covered again by a backup after the gap", () => {
+  it("recovers the writes after a gap from a later backup", () => {
     const faults = `{ at: 20700ms, isolate: vault, for: 20s }, ${disaster}`;
     expect(
       run({ vault: "fullInterval: 45500ms, archiveInterval: 250ms, maxArchiveLag: 5s", faults }).metrics[
@@ -186,7 +186,7 @@ describe("a restore", () => {
       "storage: { engine: hash, dataSize: 10MB }",
     ],
     ["there is no backup", "bandwidth: 1MB/s", "", "storage: { engine: hash, dataSize: 1GB }"],
-    ["the archive has no commit after 58 s", "archiveInterval: 1s, pointInTime: 58s", "", ""],
+    ["ends or has a gap before it passes 58 s", "archiveInterval: 1s, pointInTime: 58s", "", ""],
     [
       "the backup of 20 s, which is corrupt",
       "incrementalInterval: 10s",
@@ -322,8 +322,8 @@ it("a restore yields a prefix of what was acknowledged, under any faults, and re
 });
 
 it.each([
-  ["fullInterval: 10s, incrementalInterval: 3s", "larger multiple"],
-  ["maxArchiveLag: 1s", "requires an `archiveInterval`"],
+  ["fullInterval: 10s, incrementalInterval: 3s", "divide it evenly"],
+  ["maxArchiveLag: 1s", "requires `archiveInterval`"],
   ["standby: db1", "other than the first"],
   ["archiveInterval: 1ms", "at least 100ms"],
 ])("rejects %s", (vault, message) => {
