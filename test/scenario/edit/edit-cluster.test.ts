@@ -11,6 +11,7 @@ import {
   setNodePosition,
 } from "../../../src/scenario/index.ts";
 import { services } from "../../../src/services/index.ts";
+import { valueAtPath } from "../../../src/scenario/parse/source-location.ts";
 import { open } from "../open.ts";
 import { sample } from "../../thorough.ts";
 import { PROGRAM_NAMES } from "../program-names.ts";
@@ -146,10 +147,15 @@ it("every gallery scenario stays valid after a node is added or positioned", () 
     const shards = Object.values<{ program: string; shardOf?: string }>(document.services ?? {}).filter(
       ({ shardOf }) => shardOf === name,
     );
+    const writtenReplicas = (yaml: string): number =>
+      Number(valueAtPath(open(yaml).written, ["services", name!, "replicas"]) ?? 1);
     const more = (): number => open(add(text)).replicas.length;
     if (isStream) expect(more).toThrow("a stream must have exactly one node");
     else if (text.includes(`manages: ${name}`)) expect(more).toThrow("needs its own agent");
-    else expect(more()).toBe(replicas.length + Math.max(1, shards.length));
+    // A replica set also reserves nodes for scaling and rollouts.
+    else if (replicas.includes(`${name}-controller1`))
+      expect(writtenReplicas(add(text))).toBe(writtenReplicas(text) + 1);
+    else expect.soft(more(), file).toBe(replicas.length + Math.max(1, shards.length));
   }
 });
 
@@ -182,7 +188,17 @@ it("adds a replica to a registry", () => {
   expect(open(done(addNodeIn(text, "f.yaml", "s"))).replicas).toEqual(["s1", "s2", "t1"]);
 });
 
-const flat = PROGRAM_NAMES.filter((name) => name in services && !["stream", "registry"].includes(name));
+it("adds a replica to a push server and to its subscribers", () => {
+  const text = doc(
+    "services:\n  s: { program: push-server }\n  t: { program: subscribers, calls: s, count: 9 }\n",
+  );
+  expect(open(done(addNodeIn(text, "f.yaml", "s"))).replicas).toEqual(["s1", "s2", "t1"]);
+  expect(open(done(addNodeIn(text, "f.yaml", "t"))).replicas).toEqual(["s1", "t1", "t2"]);
+});
+
+const flat = PROGRAM_NAMES.filter(
+  (name) => name in services && !["stream", "registry", "push-server", "subscribers"].includes(name),
+);
 
 it.each(flat)("adds a replica to a %s", (program) => {
   const text = doc(

@@ -70,6 +70,15 @@ function baseOf(program: string): Record<string, unknown> {
       services: { s: { program, records: { service: "service" }, ttl: "50ms" }, service: CALLEES["service"] },
       clients: { c: { calls: "service", discovery: "s", rate: "40/s" } },
     };
+  if (program === "subscribers")
+    return {
+      ...baseOf("service"),
+      services: {
+        s: { program, calls: "server", count: 3, processingTime: "1ms" },
+        server: { program: "push-server" },
+      },
+      clients: { c: { calls: "server", rate: "40/s", mix: { write: 1 } } },
+    };
   const forms = [
     { consumerGroups: { g: { consumer: "service" } } },
     { calls: "service" },

@@ -12,7 +12,7 @@ const QUEUE = "{ program: queue, consumer: w }";
 
 /** Returns the system `w` and the backend that it needs. */
 function systemOf(program: string): string {
-  if (program === "stream") return "w: { program: stream }";
+  if (program === "stream" || program === "push-server") return `w: { program: ${program} }`;
   if (program === "queue") return `w: { program: queue, consumer: b }, ${BACKEND}`;
   if (program in services) return `w: { program: ${program}, calls: b }, ${BACKEND}`;
   return `w: { program: ${program}, nodes: ${program === "single-node" ? 1 : 4} }`;
@@ -59,12 +59,14 @@ const consumers = consumersOf(QUEUE);
 
 it("covers every program that can be a consumer", () => {
   expect(PROGRAM_NAMES.filter((program) => !consumers.includes(program))).toEqual([
+    "backup",
     "clocks",
     "failover-manager",
     "ping",
     "sentinel",
     "two-phase-commit",
     "registry",
+    "subscribers",
   ]);
   // Restarts of a stream's consumer are tested in outages.test.ts.
   expect(consumersOf("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(["service"]);
