@@ -25,6 +25,7 @@ metrics: [${metrics}]`,
 /** Settings for the programs that need something other than `nodes: 1`. */
 const SETTINGS: Readonly<Record<string, string>> = {
   service: "serviceTime: 1ms",
+  "push-server": "replicas: 1",
   cache: "calls: back",
   pooler: "calls: back",
   "load-balancer": "calls: back",
@@ -34,11 +35,13 @@ const SETTINGS: Readonly<Record<string, string>> = {
   chain: "nodes: 2",
 };
 const WITHOUT_CLIENTS = new Set([
+  "backup",
   "clocks",
   "failover-manager",
   "ping",
   "registry",
   "sentinel",
+  "subscribers",
   "two-phase-commit",
 ]);
 const SERVERS = PROGRAM_NAMES.filter((program) => !WITHOUT_CLIENTS.has(program));

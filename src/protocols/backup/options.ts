@@ -15,6 +15,7 @@ export const backupOptions = z.strictObject({
   source: z
     .string()
     .min(1)
+    .default("store")
     .describe("The store to back up, by its key under `services`. Its program must be `single-node`."),
   fullInterval: interval.prefault("24h").describe("Time between full backups. The first starts at time 0."),
   incrementalInterval: interval

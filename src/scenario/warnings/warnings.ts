@@ -236,7 +236,7 @@ function balancedStores({ name, settings }: System, topology: Topology): string[
 function balancedStore(name: string | undefined, calls: string, topology: Topology): string[] {
   const store = topology.systemNamed(calls);
   if (store.replicas.length === 1 || store.program.replication?.roleOf === undefined) return [];
-  if (store.program.replication.roles?.join() === "primary,spare")
+  if (store.program.replication.roles?.join().startsWith("primary,spare"))
     return [
       `The nodes of "${calls}" are not shards: with the program "${store.program.name}", ${store.replicas[0]} holds all data and its other ${store.replicas.length - 1} ${store.replicas.length === 2 ? "node is a spare" : "nodes are spares"}, so every request that "${name}" sends to "${calls}" ends up there.`,
     ];

@@ -99,7 +99,12 @@ const pushServer: Program<PushServerState, ServerMessage | Packet, PushServerOpt
       "messages-published": { kind: "counter", description: "messages that were published" },
       "buffer-overflows": { kind: "counter", description: "times that a send buffer was full" },
       "buffered-messages": { kind: "gauge", description: "messages in the send buffers" },
-      "queue-length": { kind: "gauge", description: "requests waiting for the CPU", role: "backlog" },
+      "queue-length": {
+        kind: "gauge",
+        description: "requests waiting for the CPU",
+        role: "backlog",
+        whilePaused: "requests",
+      },
       "subscriber-lag": {
         kind: "gauge",
         description: "messages not yet sent, per subscriber",
