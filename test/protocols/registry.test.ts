@@ -31,8 +31,9 @@ describe.each(Object.keys(protocols))("%s", (name) => {
     expect(schema.required).toBeUndefined();
   });
 
-  if (!isRepository)
-    it("runs, keeps its state as plain data, and describes a cloned state identically", () => {
+  it.skipIf(isRepository)(
+    "runs, keeps its state as plain data, and describes a cloned state identically",
+    () => {
       const cluster = runCluster(name, {}, 3, 1_000_000);
       expect(cluster.events).toBeGreaterThanOrEqual(3);
       expect(cluster.violations).toEqual([]);
@@ -44,7 +45,8 @@ describe.each(Object.keys(protocols))("%s", (name) => {
           program.display.describe(clone(node.state), (id) => cluster.nameOf(id), cluster.nowUs),
         ).toEqual(shown);
       }
-    });
+    },
+  );
 
   it("gives each invariant a description and a source", () => {
     for (const { name: invariant, description, source } of program.safety?.invariants ?? []) {

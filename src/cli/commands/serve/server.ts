@@ -1,9 +1,9 @@
 /** The HTTP server of `lightcone serve`: the web app's static files, and server-sent events for the watched scenario. */
 import { once } from "node:events";
-import { existsSync, unwatchFile, watchFile } from "node:fs";
+import { existsSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import sirv from "sirv";
 import { err, formatInputError, ok, type InputError, type Result } from "../../../base/index.ts";
 import { dataOf, decodeScenarioFile } from "../../../scenario/index.ts";
@@ -66,30 +66,38 @@ export async function startServer({ root, port, file }: ServerOptions): Promise<
 }
 
 /**
- * Sends the scenario and its lesson as server-sent events, now and after each change, until the client disconnects. The
- * scenario is not validated here, because the web app reports its errors. `watchFile` polls the path rather than the
- * inode, so it survives an editor that saves by renaming.
+ * Sends the scenario and its lesson as server-sent events, now and after each change, until the client disconnects. It
+ * compares contents, because `watchFile` misses a change that precedes its first asynchronous `stat`, and `watch` loses
+ * a file that an editor saves by renaming.
  */
 function streamScenario(file: string, response: ServerResponse): void {
-  const watched = new Set<string>();
-  const watch = (path: string): void => {
-    if (!watched.has(path)) watchFile(path, { interval: POLL_INTERVAL_MS }, send);
-    watched.add(path);
+  const read = createScenarioReader(file);
+  let sent = "";
+  const sendIfChanged = (): void => {
+    const data = JSON.stringify(read());
+    if (data !== sent) response.write(`data: ${data}\n\n`);
+    sent = data;
   };
-  const emit = (data: object): void => void response.write(`data: ${JSON.stringify(data)}\n\n`);
-  function send(): void {
-    const bytes = readInput(file);
-    const text = bytes.ok ? decodeScenarioFile(bytes.value, file) : bytes;
-    if (!text.ok) return emit({ error: text.error.map((error) => formatInputError(error)).join("\n") });
-    const lessonPath = dataOf(text.value)["lesson"];
-    const lesson = typeof lessonPath === "string" ? createLessonReader(file)(lessonPath) : undefined;
-    if (lesson !== undefined) watch(join(dirname(file), String(lessonPath)));
-    emit({ file: basename(file), text: text.value, lesson });
-  }
   response.writeHead(200, { "Content-Type": "text/event-stream", "Cache-Control": "no-store" });
-  response.on("close", () => {
-    for (const path of watched) unwatchFile(path, send);
-  });
-  watch(file);
-  send();
+  const timer = setInterval(sendIfChanged, POLL_INTERVAL_MS);
+  response.on("close", () => clearInterval(timer));
+  sendIfChanged();
+}
+
+/**
+ * Returns a function that reads the scenario and its lesson. It parses the scenario only when its text has changed, and
+ * does not validate it, because the web app reports its errors.
+ */
+function createScenarioReader(file: string): () => object {
+  let parsed: { text: string; lessonPath: unknown } | undefined;
+  return () => {
+    const bytes = readInput(file);
+    const decoded = bytes.ok ? decodeScenarioFile(bytes.value, file) : bytes;
+    if (!decoded.ok) return { error: decoded.error.map((error) => formatInputError(error)).join("\n") };
+    if (parsed?.text !== decoded.value)
+      parsed = { text: decoded.value, lessonPath: dataOf(decoded.value)["lesson"] };
+    const { text, lessonPath } = parsed;
+    const lesson = typeof lessonPath === "string" ? createLessonReader(file)(lessonPath) : undefined;
+    return { file: basename(file), text, lesson };
+  };
 }
