@@ -71,6 +71,30 @@ export async function measure<K extends string>(
   return speedsOf(names, (name) => [all[name].units, seconds[names.indexOf(name)]!]);
 }
 
+/** The CPU time and peak resident memory of a process. */
+export interface Usage {
+  readonly seconds: number;
+  readonly megabytes: number;
+}
+
+/** Runs each task once, in a new fork of the script, so that its memory includes no garbage of the others. */
+export async function measureUsage<K extends string>(
+  tasks: Readonly<Record<K, () => unknown>>,
+): Promise<Record<K, Usage>> {
+  const call = calls++;
+  const usages = {} as Record<K, Usage>;
+  for (const name of Object.keys(tasks) as K[]) {
+    if (served === `${call}:${name}`) {
+      const startMs = cpuMs();
+      await tasks[name]();
+      const usage = { seconds: (cpuMs() - startMs) / 1000, megabytes: process.resourceUsage().maxRSS / 1024 };
+      await new Promise(() => process.send!(usage, () => process.exit(0)));
+    }
+    if (!isServing) usages[name] = await nextMessage<Usage>(startServing(`${call}:${name}`));
+  }
+  return usages;
+}
+
 /** Computes throughput from the durations of several runs of `units` units each. */
 export function speedOf(units: number, seconds: readonly number[]): Speed {
   const sorted = seconds.toSorted((a, b) => a - b);
@@ -92,13 +116,13 @@ function startServing(candidate: string): ChildProcess {
 /**
  * Waits for the child's next message. The first signals readiness, and each later one is a run's duration in seconds.
  */
-function nextMessage(child: ChildProcess): Promise<number> {
+function nextMessage<Message = number>(child: ChildProcess): Promise<Message> {
   return new Promise((resolve, reject) => {
     const onExit = (code: number | null): void => reject(new Error(`a candidate ended with ${code}`));
     child.once("exit", onExit);
-    child.once("message", (seconds) => {
+    child.once("message", (message) => {
       child.off("exit", onExit);
-      resolve(seconds as number);
+      resolve(message as Message);
     });
   });
 }

@@ -7,10 +7,12 @@ import type { Engine, Job } from "./engine.ts";
 import { hashPosition, type KeySpace } from "./key-space.ts";
 import type { LsmOptions } from "./options.ts";
 import {
+  countFilesBefore,
   countKeysUpTo,
   countPreloadedUpTo,
   fileOf,
   mergeFiles,
+  NO_KEYS,
   overlapIn,
   recordsIn,
   type FileContent,
@@ -35,8 +37,8 @@ interface LsmState {
   /** The keys inserted during the simulation. */
   readonly inserted: PersistentMap<number, true>;
   nextPageId: number;
-  /** The number of records in all files. */
-  stored: number;
+  /** The number of records in each level. */
+  readonly sizes: number[];
   compactions: number;
   absentProbes: number;
   falsePositives: number;
@@ -69,7 +71,8 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
   const numbered = (state: LsmState, file: FileContent): SortedFile => {
     const id = state.nextPageId;
     state.nextPageId += Math.ceil(recordsIn(file) / pageRecords);
-    return { ...file, id };
+    const { min, max, keys, preloaded, isBase } = file;
+    return { id, min, max, keys, preloaded, isBase };
   };
 
   /** Returns a tree in its steady state. The first level that is large enough has all preloaded keys. */
@@ -81,16 +84,16 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
       levels: capacities.map(() => []),
       inserted: new PersistentMap(),
       nextPageId: 0,
-      stored: 0,
+      sizes: capacities.map(() => 0),
       compactions: 0,
       absentProbes: 0,
       falsePositives: 0,
     };
     if (space.preloaded === 0) return state;
     const addRun = (level: number, preloaded: number, isBase: boolean): void => {
-      const whole = { min: 0, max: space.span, keys: new Float64Array(), preloaded, isBase };
+      const whole = { min: 0, max: space.span, keys: NO_KEYS, preloaded, isBase };
       state.levels[level]!.push(mergeFiles([whole], fileRecords, space).map((file) => numbered(state, file)));
-      state.stored += preloaded;
+      state.sizes[level]! += preloaded;
     };
     const first = isLeveled ? 1 : 0;
     const base = capacities.findIndex((capacity, level) => level >= first && capacity > space.preloaded);
@@ -140,14 +143,14 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
   }
 
   function planLeveled(state: LsmState): Job<Merge> | undefined {
-    const { levels } = state;
+    const { levels, sizes } = state;
     const scores = levels.map((runs, level) =>
-      level === 0 ? runs.length / LEVEL0_TRIGGER : sizeOf(runs[0] ?? []) / (capacities[level]! + 1),
+      level === 0 ? runs.length / LEVEL0_TRIGGER : sizes[level]! / (capacities[level]! + 1),
     );
     const level = scores.indexOf(Math.max(...scores));
     if (scores[level]! < 1) return undefined;
     const below = levels[level + 1]![0] ?? [];
-    const overlapping = (min: number, max: number): Run => below.slice(...overlapIn(below, min, max));
+    const overlapping = (min: number, max: number): Run => overlapIn(below, min, max);
     let files = levels[level]!.flat();
     if (level > 0) {
       // Choose the file that rewrites the least data in the next level for its size.
@@ -172,7 +175,7 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
 
   function planClassic(state: LsmState): Job<Merge> | undefined {
     const files = state.levels.map((runs) => runs.flat());
-    const level = files.findLastIndex((own, at) => sizeOf(own) >= capacities[at]!);
+    const level = state.sizes.findLastIndex((size, at) => size >= capacities[at]!);
     if (level >= 0) return merge(state, [...files[level]!, ...files[level + 1]!], level + 1);
     return state.immutable && merge(state, files[0]!, 0, true);
   }
@@ -192,9 +195,8 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
       if (!isScan && (memtable.has(position) || (immutable && has(immutable, position)))) return;
       for (const runs of state.levels)
         for (const run of runs) {
-          const [from, to] = overlapIn(run, position, position);
-          if (from >= to) continue;
-          const file = run[from]!;
+          const file = run[countFilesBefore(run, position)];
+          if (file === undefined || file.min > position) continue;
           const isFound = has(file, position) || (file.isBase && space.isPreloaded(position));
           if (!isFound && !isScan) {
             state.absentProbes++;
@@ -224,17 +226,17 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
       return isLeveled ? planLeveled(state) : planTiered(state);
     },
     finish(state, { inputs, outputs, level, isFlush }) {
-      const { levels } = state;
+      const { levels, sizes } = state;
       const removed = new Set(inputs);
       for (let at = Math.max(0, level - 1); at <= level; at++) {
-        state.stored -= sizeOf(levels[at]!.flat().filter(({ id }) => removed.has(id)));
         levels[at] = levels[at]!.map((run) => run.filter(({ id }) => !removed.has(id))).filter(
           (run) => run.length > 0,
         );
+        sizes[at] = sum(levels[at]!.map(sizeOf));
       }
-      state.stored += sizeOf(outputs);
+      sizes[level]! += sizeOf(outputs);
       if (isLeveled && level > 0)
-        levels[level] = [[...levels[level]!.flat(), ...outputs].sort((a, b) => a.min - b.min)];
+        levels[level] = [(levels[level]![0] ?? []).concat(outputs).sort((a, b) => a.min - b.min)];
       else levels[level]!.unshift(outputs);
       if (inputs.length > 0 && !removed.has(outputs[0]!.id)) state.compactions++;
       if (!isFlush) return;
@@ -242,14 +244,12 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
       rotate(state);
     },
     logBytes: unflushedBytes,
-    storedBytes: (state) => state.stored * recordBytes + unflushedBytes(state),
+    storedBytes: (state) => sum(state.sizes) * recordBytes + unflushedBytes(state),
     measure: (state) => ({
       live: (space.preloaded + state.inserted.size) * recordBytes,
       unflushed: unflushedBytes(state),
       compactions: state.compactions,
-      debt:
-        recordBytes *
-        sum(state.levels.map((runs, level) => Math.max(0, sum(runs.map(sizeOf)) - 2 * capacities[level]!))),
+      debt: recordBytes * sum(state.sizes.map((size, level) => Math.max(0, size - 2 * capacities[level]!))),
       absentProbes: state.absentProbes,
       falsePositives: state.falsePositives,
     }),
@@ -257,7 +257,7 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
 }
 
 function sizeOf(files: readonly FileContent[]): number {
-  return sum(files.map(recordsIn));
+  return files.reduce((size, file) => size + recordsIn(file), 0);
 }
 
 /** Returns the false positive rate of a Bloom filter with the best whole number of hash functions (Bloom 1970). */

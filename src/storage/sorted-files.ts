@@ -21,6 +21,9 @@ export interface SortedFile {
 
 export type FileContent = Omit<SortedFile, "id">;
 
+/** Most files of a large data set have only preloaded records. */
+export const NO_KEYS = new Float64Array();
+
 export function recordsIn({ keys, preloaded }: FileContent): number {
   return keys.length + preloaded;
 }
@@ -38,12 +41,16 @@ export function countPreloadedUpTo({ min, max, preloaded }: FileContent, positio
   return position >= max ? preloaded : preloaded * clamp((position - min) / (max - min), 0, 1);
 }
 
-/** Returns the range of the indexes of the files in a sorted run that overlap the positions from `min` to `max`. */
-export function overlapIn(run: readonly SortedFile[], min: number, max: number): [from: number, to: number] {
-  return [
-    countLeading(run.length, (at) => run[at]!.max < min),
-    countLeading(run.length, (at) => run[at]!.min <= max),
-  ];
+/** Returns the files of a sorted run that overlap the positions from `min` to `max`. */
+export function overlapIn(run: readonly SortedFile[], min: number, max: number): readonly SortedFile[] {
+  const from = countFilesBefore(run, min);
+  let to = from;
+  while (to < run.length && run[to]!.min <= max) to++;
+  return run.slice(from, to);
+}
+
+export function countFilesBefore(run: readonly SortedFile[], position: number): number {
+  return countLeading(run.length, (at) => run[at]!.max < position);
 }
 
 /** Merges files into a sorted run of files with about `maxRecords` records each. Only the newest version of a key remains. */
@@ -63,21 +70,16 @@ export function mergeFiles(
   inputs.reduce((offset, file) => (all.set(file.keys, offset), offset + file.keys.length), 0);
   const keys = all.sort().filter((position, at) => position !== all[at - 1] && !isReplacement(position));
   const preloadedUpTo = (position: number): number =>
-    Math.round(sum(spread.map((file) => countPreloadedUpTo(file, position))));
+    Math.round(spread.reduce((count, file) => count + countPreloadedUpTo(file, position), 0));
+  const countUpTo = (position: number): number => countKeysUpTo(keys, position) + preloadedUpTo(position);
   const max = inputs.reduce((highest, file) => Math.max(highest, file.max), 0);
   let min = inputs.reduce((lowest, file) => Math.min(lowest, file.min), Infinity);
   const [outputs, total] = [[] as FileContent[], keys.length + preloadedUpTo(max)];
   for (let [keyCount, preloaded] = [0, 0]; keyCount + preloaded < total;) {
     const limit = keyCount + preloaded + maxRecords;
-    const end =
-      limit >= total
-        ? max
-        : firstPosition(
-            min,
-            max,
-            (position) => countKeysUpTo(keys, position) + preloadedUpTo(position) >= limit,
-          );
-    const own = keys.slice(keyCount, countKeysUpTo(keys, end));
+    const end = limit >= total ? max : findPosition(min, max, limit, countUpTo);
+    const keyEnd = countKeysUpTo(keys, end);
+    const own = keyEnd === keyCount ? NO_KEYS : keys.slice(keyCount, keyEnd);
     const count = preloadedUpTo(end) - preloaded;
     outputs.push(count === 0 ? fileOf(own) : { min, max: end, keys: own, preloaded: count, isBase });
     [keyCount, preloaded, min] = [keyCount + own.length, preloaded + count, end];
@@ -85,9 +87,24 @@ export function mergeFiles(
   return outputs;
 }
 
-/** Finds the lowest position in (low, high] at which a monotonic condition holds, by bisection. */
-function firstPosition(low: number, high: number, holds: (position: number) => boolean): number {
-  const middle = (low + high) / 2;
-  if (middle <= low || middle >= high) return high;
-  return holds(middle) ? firstPosition(low, middle, holds) : firstPosition(middle, high, holds);
+/**
+ * Finds a position in (low, high] up to which there are `target` records. It alternates interpolation, which is exact
+ * for evenly spread records, with bisection, which bounds the number of steps.
+ */
+function findPosition(
+  low: number,
+  high: number,
+  target: number,
+  countUpTo: (position: number) => number,
+): number {
+  let [lowCount, highCount] = [countUpTo(low), countUpTo(high)];
+  for (let step = 0; ; step++) {
+    const guess = low + ((high - low) * (target - lowCount)) / (highCount - lowCount);
+    const position = step % 2 === 0 && guess > low && guess < high ? guess : (low + high) / 2;
+    if (position <= low || position >= high) return high;
+    const count = countUpTo(position);
+    if (count === target) return position;
+    if (count < target) [low, lowCount] = [position, count];
+    else [high, highCount] = [position, count];
+  }
 }

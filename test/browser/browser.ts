@@ -123,12 +123,23 @@ export const browserTest = vitestTest.extend<Fixtures>({
       return shared.opened;
     });
     // A failed test may leave the page in any state, which must not fail the next test.
-    if (task.result?.state === "fail") {
-      await shared.opened?.page.context().close();
+    if (task.result?.state === "fail" && shared.opened !== undefined) {
+      const [error] = task.result.errors ?? [];
+      if (error !== undefined) error.stack = `${await describePage(shared.opened)}\n${error.stack}`;
+      await shared.opened.page.context().close();
       shared.opened = undefined;
     }
   },
 });
+
+/** Returns a line about what a page shows, since a timeout alone does not say why a test failed. */
+async function describePage({ page, problems }: OpenedPage): Promise<string> {
+  const text = await page
+    .locator("body")
+    .innerText({ timeout: 10_000 })
+    .catch(() => "no response");
+  return JSON.stringify({ url: page.url(), problems, text: text.slice(0, 500) });
+}
 
 const ELSEWHERE = 'There is no page "elsewhere"';
 
