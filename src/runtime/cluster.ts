@@ -327,7 +327,7 @@ export class Cluster {
       if (samples.nextUs > limitUs) return true;
       if (kernel.queue.earliestUs() === samples.nextUs && samples.horizonUs < samples.nextUs)
         samples.takeBefore(this.nodes);
-      else samples.take(this.nodes, kernel.queue.count, this.network);
+      else samples.take(this.nodes, kernel.queue.count, this.network, this.connections?.transport);
     }
     return false;
   }

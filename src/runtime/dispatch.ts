@@ -53,6 +53,7 @@ export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
     extra === 0 &&
     context.status === "up" &&
     context.costUs === 0 &&
+    !waitsForHandshakes(cluster, nodeId) &&
     cluster.network.conditions.length === 0 &&
     !isHeartbeat(payload as Message)
   ) {
@@ -71,7 +72,8 @@ export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
     const packet = { slot, kind, node: nodeId, peer, tag, extra, cause, payload };
     if (receivePacket(cluster, cluster.connections!, packet)) return true;
   }
-  if (node.status === "paused" || (node.costUs > 0 && (kind & PROCESSED) === 0)) {
+  const needsCpu = (kind & PROCESSED) === 0 && (node.costUs > 0 || waitsForHandshakes(cluster, nodeId));
+  if (node.status === "paused" || needsCpu) {
     if (deferIfBusy(cluster, node, kind, peer, tag, extra, cause, payload, arrivalUs)) return true;
   }
   if ((kind & PROCESSED) !== 0) node.cpuUsedUs += eventCpuUs(node);
@@ -160,6 +162,14 @@ function messageOutcomeOf(
   if (dropReason === DropReason.fault) return EventKind.dropFault;
   if (network.conditions.length > 0 && network.isBlocked(from, node.id)) return EventKind.dropCut;
   return node.status === "down" ? EventKind.dropDown : EventKind.deliver;
+}
+
+/** Returns whether a node's CPU is busy with handshakes, which delay even the events that take no CPU time. */
+function waitsForHandshakes(cluster: Cluster, id: number): boolean {
+  return (
+    cluster.connections?.transport !== undefined &&
+    cluster.nodes[id]!.busyUntilUs >= Math.max(1, cluster.nowUs)
+  );
 }
 
 /** Defers the event if its node is paused or it needs CPU time. Returns true if it was deferred. */

@@ -33,7 +33,7 @@ export { dropUnsent } from "./network/disconnects.ts";
 export { scheduleSignal } from "./network/liveness.ts";
 export { isCut } from "./network/packets.ts";
 export { markUsed } from "./faults/unused-faults.ts";
-export type { Transport } from "./network/transport.ts";
+export type { ConnectionLimit, ConnectionQueue, Transport } from "./network/transport.ts";
 export type { Condition, Members, ReplicaPhase, ReplicaSlot, Signal, TrafficSplit } from "./node/control.ts";
 export * from "./node/disk.ts";
 export type * from "./node/device.ts";

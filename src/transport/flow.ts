@@ -55,6 +55,7 @@ export function createFlow(options: TransportOptions): Flow {
     holes: [],
     inFlightBytes: 0,
     isWindowLimited: false,
+    limit: undefined,
     hasCredit: false,
     segments: 0,
     ackedSegments: 0,
@@ -72,6 +73,11 @@ export function createFlow(options: TransportOptions): Flow {
 /** Returns the messages of a flow that have no delivery event yet. */
 export function transfersOf({ blocked, sending, ordered }: Flow): Transfer[] {
   return [...blocked, ...sending.values(), ...ordered.items.slice(ordered.head)];
+}
+
+/** Returns the number of messages that wait for, or share the window with, the first one on a flow. */
+export function waitingOn({ sending, ordered }: Flow): number {
+  return Math.max(0, sending.size - 1) + fifoLength(ordered);
 }
 
 /** The sending end of a socket. It holds no state of its own. */
@@ -170,7 +176,9 @@ export class Sender {
     if (flight.lastReceived > 0) {
       flow.timeouts = 0;
       flow.timeoutAtUs = undefined;
-      if (cluster.nodes[this.#to]!.status === "up") endOf(connection, this.#from).silentSinceUs = nowUs;
+      // On a slow link, the flight's other segments are acknowledged one by one until the last has arrived.
+      if (cluster.nodes[this.#to]!.status === "up")
+        endOf(connection, this.#from).silentSinceUs = Math.max(nowUs, flight.lastArrivalUs);
       for (const end of connection.ends)
         end.activeUs = Math.max(
           end.activeUs,
@@ -232,7 +240,7 @@ export class Sender {
   /** Sends a flight, if the windows allow it. Returns the transfers that received their delivery event. */
   flush(): Transfer[] {
     const { flow } = this;
-    const { cluster, options } = this.#link;
+    const { cluster, connection, options, state } = this.#link;
     const { segmentBytes } = options;
     if (flow.sending.size === 0 && flow.holes.length === 0) return [];
     if (flow.inFlightBytes === 0 && flow.holes.length === 0 && flow.ackUs < cluster.nowUs)
@@ -246,9 +254,16 @@ export class Sender {
       path: undefined,
     };
     flow.isWindowLimited = false;
+    flow.limit = undefined;
     this.#retransmit(flight);
     if (!flow.isWindowLimited) this.#sendFrames(flight);
-    if (flow.isWindowLimited) this.#trigger("initialWindow", "segmentSize");
+    if (flow.isWindowLimited) {
+      this.#trigger("initialWindow", "segmentSize");
+      const { bandwidth } = cluster.network.stateOf(this.#from, this.#to).spec;
+      const isLinkFull = bandwidth !== undefined && flow.window.cwnd >= this.#maxWindow();
+      flow.limit = isLinkFull ? "bandwidth" : "congestion";
+    }
+    if (flow.limit !== undefined && waitingOn(flow) > 0) state.congested.add(connection.id);
     const { path, lastReceived, receivedBytes, frames } = flight;
     if (path === undefined) return [];
     const { cwnd, ssthresh } = flow.window;
@@ -263,6 +278,7 @@ export class Sender {
       usesWindow,
       rttUs,
       receivedUs,
+      lastArrivalUs: flow.arrivalUs,
     });
     flow.ackUs = Math.max(flow.ackUs, cluster.nowUs + rttUs);
     this.#schedule("ack", flow.ackUs);
@@ -318,6 +334,7 @@ export class Sender {
         { hasCredit: false, inFlightBytes: flow.inFlightBytes },
         ofConnection,
       );
+      if (allowed < ofStream) flow.limit = allowed < ofConnection ? "receiveBuffer" : "connectionWindow";
       if (allowed <= 0) return;
       const room = flight.cwnd - flow.inFlightBytes;
       flow.isWindowLimited = room < allowed;

@@ -102,7 +102,7 @@ export function onHello(link: Link, id: number, client: NodeId, server: NodeId, 
   const capability = node.program.network;
   const workUs = Math.round(cpuUs * node.costFactor);
   let doneUs = nowUs + workUs;
-  if (cpuUs === 0) {
+  if (cpuUs === 0 || node.spec.hasFreeHandshakes === true) {
     sendReply(link, id);
     return;
   }

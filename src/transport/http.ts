@@ -149,7 +149,7 @@ function enqueueStream(link: Link, stream: Stream): void {
 
 /** Gives the waiting streams of a client the sockets that are free or may be opened. */
 function assignStreams(link: Link, client: NodeId): void {
-  const { cluster, options, pair } = link;
+  const { cluster, connection, options, pair, state } = link;
   const pool = poolOf(link, client);
   for (const id of pool.waiting) {
     let socket = findAvailable(link, pool);
@@ -159,7 +159,7 @@ function assignStreams(link: Link, client: NodeId): void {
       // With multiplexing, the default is 1, so opening a second socket also counts as an effect of the setting.
       if (isFull || (pool.size > 0 && options.protocol !== "http1.1"))
         cluster.network.triggered.add("maxConnections");
-      if (isFull) return;
+      if (isFull) return void state.congested.add(connection.id);
       socket = addSocket(link, client);
     }
     pool.waiting.delete(id);
@@ -230,6 +230,7 @@ function startStream(link: Link, stream: Stream, socket: Socket): void {
   if (socket.requests > options.maxRequests || socket.hasIdledOut === true) {
     // The client does not know yet that the server has sent GOAWAY, or is about to.
     stream.status = "refused";
+    link.state.congested.add(link.connection.id);
     cluster.network.triggered.add("onGoaway");
     return;
   }

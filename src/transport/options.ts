@@ -96,6 +96,7 @@ type Key = keyof typeof transportFields;
 export type TransportSettings = z.output<z.ZodObject<typeof transportFields>> & {
   readonly receiveBuffer?: number | undefined;
   readonly idleTimeout?: number | undefined;
+  readonly closeOnTimeout?: boolean | undefined;
 };
 
 export type TransportOptions = ReturnType<typeof resolveOptions>;
@@ -158,7 +159,7 @@ export function transportProblems(settings: TransportSettings): Problem[] {
   const tls = tlsOf(settings);
   const problems: Problem[] = [];
   const check = (
-    key: Key | "receiveBuffer",
+    key: Key | "receiveBuffer" | "closeOnTimeout",
     isValid: boolean,
     problem: string,
     ...accepted: string[]
@@ -209,6 +210,12 @@ export function transportProblems(settings: TransportSettings): Problem[] {
     settings.congestion !== "reno",
     '"fastConvergence" does not apply to Reno',
     "congestion: cubic",
+  );
+  check(
+    "closeOnTimeout",
+    protocol !== "http1.1",
+    '"closeOnTimeout" does not apply to http1.1, which always closes the connection of a request that times out',
+    "protocol: http2",
   );
   check(
     "receiveBuffer",

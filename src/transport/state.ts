@@ -12,6 +12,7 @@ import {
   type ClientRequest,
   type Cluster,
   type Connection,
+  type ConnectionLimit,
   type ConnectionSpec,
   type NodeId,
   type UnsentMessage,
@@ -31,6 +32,8 @@ export interface TransportState {
   >;
   /** For each server, the attempts that it received on a connection that has since closed. */
   readonly orphans: Map<NodeId, Set<string>>;
+  /** The IDs of the pairs that may have a queue. */
+  readonly congested: Set<number>;
   readonly counts: { handshakes: number; resumptions: number };
   /** The last ID that a socket, stream or transfer received. */
   lastId: number;
@@ -125,6 +128,8 @@ export interface Flow {
   inFlightBytes: number;
   /** Whether the congestion window ended the last flight. */
   isWindowLimited: boolean;
+  /** The limit of the whole socket that ended the last flight. */
+  limit: ConnectionLimit | undefined;
   /** Whether the receiver has returned flow-control credit since the flow was last idle. */
   hasCredit: boolean;
   /** The number of segments sent so far, including retransmissions. */
@@ -172,6 +177,7 @@ export interface Flight {
   readonly rttUs: number;
   /** The arrival time of its first segment. */
   readonly receivedUs: number;
+  readonly lastArrivalUs: number;
 }
 
 /** A lost segment. */

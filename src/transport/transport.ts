@@ -11,10 +11,12 @@ import {
   type Cluster,
   type Connection,
   type ConnectionEvent,
+  type ConnectionLimit,
+  type ConnectionQueue,
   type NodeId,
   type Transport,
 } from "../runtime/index.ts";
-import { Sender, transfersOf } from "./flow.ts";
+import { Sender, transfersOf, waitingOn } from "./flow.ts";
 import { onHello, onReply, sendHello, sendReply } from "./handshake.ts";
 import {
   abandon,
@@ -30,7 +32,7 @@ import {
   send,
 } from "./http.ts";
 import type { TransportOptions } from "./options.ts";
-import type { Link, Socket, Step, TransportState } from "./state.ts";
+import type { Link, Pair, Socket, Step, TransportState } from "./state.ts";
 
 /** Creates the transport of a run. `cluster` may still be under construction. */
 export function createTransport(cluster: Cluster): Transport {
@@ -39,6 +41,7 @@ export function createTransport(cluster: Cluster): Transport {
     tickets: new Map(),
     computing: new Map(),
     orphans: new Map(),
+    congested: new Set(),
     counts: { handshakes: 0, resumptions: 0 },
     lastId: 0,
   };
@@ -130,11 +133,38 @@ export function createTransport(cluster: Cluster): Transport {
           yield [client, nodes[nodes[0] === client ? 1 : 0], request];
       }
     },
+    queues: () =>
+      Array.from(state.congested).flatMap((id) => {
+        const queues = state.pairs.has(id) ? queuesOf(state.pairs.get(id)!) : [];
+        if (queues.length === 0) state.congested.delete(id);
+        return queues;
+      }),
     checkpoint: () => clone(state),
     restore(checkpoint) {
       state = clone(checkpoint as TransportState);
     },
   };
+}
+
+/** Returns the queues of a pair, one for each sender and limit. */
+function queuesOf({ nodes, spec, sockets, streams, pools }: Pair): ConnectionQueue[] {
+  const queues = new Map<string, ConnectionQueue>();
+  const add = (from: NodeId, limit: ConnectionLimit, count: number): void => {
+    const length = count + (queues.get(`${from} ${limit}`)?.length ?? 0);
+    if (length > 0)
+      queues.set(`${from} ${limit}`, { from, to: nodes[nodes[0] === from ? 1 : 0], limit, length });
+  };
+  const { isMultiplexed, maxRequests } = spec.transport as TransportOptions;
+  for (const [client, { waiting }] of pools)
+    add(client, isMultiplexed ? "maxStreams" : "maxConnections", waiting.size);
+  for (const socket of sockets.values()) {
+    const { client, server, flows, requests } = socket;
+    for (const [at, flow] of flows.entries())
+      if (flow.limit !== undefined) add(at === 0 ? client : server, flow.limit, waitingOn(flow));
+    if (requests > maxRequests)
+      add(client, "maxRequests", Array.from(socket.streams).filter((id) => isHeld(streams.get(id)!)).length);
+  }
+  return Array.from(queues.values());
 }
 
 /** The memory of a socket, relative to that of a stream. */

@@ -2,6 +2,24 @@
 import type { ClientRequest, Message, NodeId } from "../program/program.ts";
 import type { Connection, ConnectionEvent, UnsentMessage } from "./connection-table.ts";
 
+/** The setting that makes messages wait at their sender. `congestion` stands for the congestion window. */
+export type ConnectionLimit =
+  | "maxConnections"
+  | "maxStreams"
+  | "maxRequests"
+  | "connectionWindow"
+  | "receiveBuffer"
+  | "bandwidth"
+  | "congestion";
+
+/** The messages that a limit of the connections between two nodes holds back. */
+export interface ConnectionQueue {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly limit: ConnectionLimit;
+  readonly length: number;
+}
+
 /** Carries the messages of the connections that have a `protocol`. Each run has its own instance. */
 export interface Transport {
   /** The number of sockets, streams and messages that it holds, for the memory limit. */
@@ -24,6 +42,8 @@ export interface Transport {
   finishHandshake(token: number): void;
   /** Returns the messages that have no delivery event yet. */
   unsent(): Iterable<readonly [from: NodeId, to: NodeId, unsent: UnsentMessage]>;
+  /** Returns the queues that are not empty. */
+  queues(): ConnectionQueue[];
   checkpoint(): unknown;
   restore(checkpoint: unknown): void;
 }

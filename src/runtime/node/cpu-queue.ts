@@ -17,6 +17,12 @@ export function eventCpuUs({ costUs, costFactor }: Node): number {
   return Math.round(costUs * costFactor);
 }
 
+/** Returns the unit in which remaining CPU time is kept while the speed changes, µs. */
+function cpuUnitUs(node: Node): number {
+  // Events without a cost of their own can still wait for handshakes.
+  return eventCpuUs(node) || node.costFactor;
+}
+
 /** Removes the events that are using or waiting for a node's CPU from the kernel's queue, and returns them in order. */
 export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
   const { queue } = cluster.kernel;
@@ -44,7 +50,7 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
         payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - remainingUs, -ownUs) : payload,
         dueUs: nowUs,
         arrivalUs: queue.scheduledAtUs[slot]!,
-        remainingCpuUnits: remainingUs === 0 ? 0 : remainingUs / cpuUs,
+        remainingCpuUnits: remainingUs / cpuUnitUs(node),
       };
       unregister(cluster, node, slot, kind, event.tag, event.extra);
       queue.cancel(slot);
@@ -67,7 +73,7 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
   const tiedRank = tied === undefined ? undefined : queue.sequence[tied]!;
   events.forEach((event, index) => {
     const { kind, peer, tag, extra, cause, dueUs, remainingCpuUnits = 0 } = event;
-    const remainingUs = Math.round(remainingCpuUnits * cpuUs);
+    const remainingUs = Math.round(remainingCpuUnits * cpuUnitUs(node));
     const ownUs = Math.min(remainingUs, cpuUs);
     const payload = isMessage(kind)
       ? addWait(event.payload as Message, kind, nowUs - dueUs + remainingUs - ownUs, ownUs)

@@ -76,6 +76,8 @@ export interface NodeSpec {
   readonly driftPpm?: number;
   /** The CPU time per event, in microseconds. */
   readonly costUs?: number;
+  /** Set in a control run in which the node's handshakes take no CPU time. */
+  readonly hasFreeHandshakes?: boolean;
   /** Set if the node sends lookups to a registry. A record can direct the calls for a standby's `name` to its `system`. */
   readonly discovery?: {
     readonly registry: string;

@@ -142,6 +142,8 @@ export interface RecoveryCapability<S, O> {
    * per key. Times are in microseconds.
    */
   orderedBacklog?(state: S): readonly { readonly key: string; readonly atUs: number }[];
+  /** Returns the problems of a whole system that the outcomes of requests do not show, for the run's summary. */
+  shortfalls?(system: FinalSystem<S, O>): { readonly title: string; readonly detail: string }[];
   /** Returns the pool or lock that holds up most of the node's waiting requests, if there is one. */
   contendedResource?(
     state: S,
@@ -216,6 +218,8 @@ export interface Measure {
    * - `backlog`: a gauge of queued work. It must return to its baseline.
    * - `lag`: how long the oldest unfinished item has been ready for processing, in microseconds. It reveals a stuck
    *   queue even if the queue holds only a few items.
+   * - `position`: how far a replica has copied a log that all replicas share, or 0 while it is down. The largest
+   *   difference between two replicas counts as a backlog.
    * - `in-flight`: a gauge of accepted work. Only its trend matters, because lost requests can stay in it forever.
    * - `warmth`: how warm the node is, such as the number of entries in a cache. As it grows, the load on other systems
    *   falls.
@@ -229,6 +233,7 @@ export interface Measure {
   readonly role?:
     | "backlog"
     | "lag"
+    | "position"
     | "in-flight"
     | "warmth"
     | "burst"
@@ -236,6 +241,8 @@ export interface Measure {
     | "dropped"
     | "degraded"
     | "injected";
+  /** For a backlog that can have only one cause, a clause that states it, such as "the CPU is saturated". */
+  readonly cause?: string;
   /**
    * If this counter belongs to a queue, a stream or a cache, the category under which the run's summary reports its
    * value. If omitted, the summary does not report the counter.
@@ -477,3 +484,13 @@ export type PendingChange =
        */
       readonly isBlocked: boolean | "unknown";
     };
+
+/** A system at the end of a run. */
+export interface FinalSystem<S, O> {
+  readonly name: string;
+  readonly options: O;
+  /** The states of the nodes that are neither down nor paused. */
+  readonly running: readonly S[];
+  /** Returns the sum of a measure over all nodes. */
+  total(measure: string): number;
+}

@@ -10,6 +10,7 @@ import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
 import { SeriesTable, type NodeRange, type SavedSeries } from "./series-table.ts";
 import type { Network } from "../network/network.ts";
+import type { ConnectionQueue, Transport } from "../network/transport.ts";
 import { diskBacklogUs, diskBusyUntilUs } from "../node/disk.ts";
 import type { Node } from "../node/node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/program.ts";
@@ -38,6 +39,7 @@ export interface Sample {
   readonly waits: readonly ResourceWait[];
   /** The length of each node's queue of requests waiting for the CPU. Nodes with an empty queue are omitted. */
   readonly cpuQueues: ReadonlyMap<NodeId, number>;
+  readonly connectionQueues: readonly ConnectionQueue[];
   /** For each replicated store, the progress of its replicas. */
   readonly stores: readonly (readonly ReplicaProgress[])[];
   readonly offGrid: OffGridSample;
@@ -75,6 +77,7 @@ export interface ResourceWait {
  */
 const MIN_WAIT_US = 10_000;
 const NO_WAITS: readonly ResourceWait[] = [];
+const NO_CONNECTION_QUEUES: readonly ConnectionQueue[] = [];
 const NO_CPU_QUEUES: Sample["cpuQueues"] = new Map();
 
 /**
@@ -355,7 +358,7 @@ export class Samples {
   }
 
   /** Measures the nodes after the events at `nextUs`. */
-  take(nodes: readonly Node[], pendingEvents: number, network: Network): void {
+  take(nodes: readonly Node[], pendingEvents: number, network: Network, transport?: Transport): void {
     const timeUs = this.nextUs;
     if (!this.#hasBefore) this.gauges?.closeInterval(timeUs, this.#active);
     this.#poll(nodes);
@@ -364,6 +367,7 @@ export class Samples {
       pendingEvents,
       waits: measureWaits(nodes, this.#active, network, timeUs),
       cpuQueues: measureCpuQueues(nodes, this.#active),
+      connectionQueues: transport?.queues() ?? NO_CONNECTION_QUEUES,
       stores: this.stores.map((ids) => measureProgress(nodes, ids)),
       offGrid: this.#offGrid!,
     });
@@ -443,6 +447,7 @@ class StoredSample implements Sample {
   readonly pendingEvents: number;
   readonly waits: Sample["waits"];
   readonly cpuQueues: Sample["cpuQueues"];
+  readonly connectionQueues: Sample["connectionQueues"];
   readonly stores: Sample["stores"];
   readonly offGrid: OffGridSample;
   readonly #series: SeriesTable;
@@ -455,6 +460,7 @@ class StoredSample implements Sample {
     this.pendingEvents = fields.pendingEvents;
     this.waits = fields.waits;
     this.cpuQueues = fields.cpuQueues;
+    this.connectionQueues = fields.connectionQueues;
     this.stores = fields.stores;
     this.offGrid = fields.offGrid;
   }
@@ -469,9 +475,10 @@ class StoredSample implements Sample {
 }
 
 /** Estimates the size of a sample without its values. */
-function sampleBytes({ waits, cpuQueues, stores, offGrid }: Sample): number {
+function sampleBytes({ waits, cpuQueues, connectionQueues, stores, offGrid }: Sample): number {
   const replicas = stores.reduce((count, { length }) => count + length, 0);
-  return 250 + 90 * waits.length + 40 * (cpuQueues.size + offGrid.cpuQueues.size) + 2 * 70 * replicas;
+  const queues = waits.length + connectionQueues.length;
+  return 250 + 90 * queues + 40 * (cpuQueues.size + offGrid.cpuQueues.size) + 2 * 70 * replicas;
 }
 
 /** The columns of a node: some of its program's measures, followed by those of the simulator and of its disk. */

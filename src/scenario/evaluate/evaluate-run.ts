@@ -1,5 +1,5 @@
-import { formatInstant, formatList, recordOf, valuesOf } from "../../base/index.ts";
-import type { Cluster } from "../../runtime/index.ts";
+import { formatInstant, formatList, recordOf, sum, valuesOf } from "../../base/index.ts";
+import { measureNode, UNNAMED, type Cluster } from "../../runtime/index.ts";
 import { toOperations, type EntryType } from "../../history/index.ts";
 import {
   MIN_REPORTED_BACKLOG,
@@ -411,6 +411,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],
     storage: done ? storageSupport?.findStorageProblems(cluster, untilUs) : undefined,
     records: scenario.document.schemas && schemaSupport?.findRecordProblems(cluster),
+    shortfalls: done ? findShortfalls(cluster) : [],
     controlPlaneWaits: describeControlPlaneWaits(view),
     lostUpdates: lossValue,
     lossKind,
@@ -568,4 +569,21 @@ function withScope(check: CheckResult, covered: readonly Store[], all: readonly 
     used.flatMap(({ entrySystems }) => entrySystems.map((name) => `"${name}"`)).sort(),
   );
   return { ...check, scope, why: `${check.why} This covers only ${scope}.` };
+}
+
+function findShortfalls({ nodes, nowUs }: Cluster): { title: string; detail: string }[] {
+  const systems = Map.groupBy(
+    nodes.filter(({ program }) => program.recovery?.shortfalls !== undefined),
+    ({ spec }) => spec.group,
+  );
+  return Array.from(systems.values()).flatMap((own) => {
+    const { program, spec } = own[0]!;
+    const measures = Object.keys(program.metrics?.measures ?? {});
+    return program.recovery!.shortfalls!({
+      name: spec.group ?? UNNAMED.replica,
+      options: spec.options,
+      running: own.filter(({ status }) => status === "up").map(({ state }) => state),
+      total: (name) => sum(own.map((node) => measureNode(node, nowUs)[measures.indexOf(name)]!)),
+    });
+  });
 }

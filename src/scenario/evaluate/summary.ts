@@ -100,6 +100,8 @@ interface RunFacts {
   readonly storage?: StorageFindings | undefined;
   /** One sentence for each service that misread or rejected records. */
   readonly records?: Record<"misread" | "rejected", readonly string[]> | undefined;
+  /** See `RecoveryCapability.shortfalls`. */
+  readonly shortfalls?: readonly Omit<Conclusion, "status">[];
   readonly discards?: readonly Discards[];
   /** For each store with a log, the number of updates that it applied more than once. */
   readonly duplicates?: readonly SystemCount[];
@@ -204,6 +206,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     concludeStuckSagas(facts),
     concludeDiscards(facts),
     concludeUndelivered(facts),
+    ...(facts.shortfalls ?? []).map((one) => ({ ...one, status: "degraded" as const })),
     // This list is in order of importance. If the run is otherwise healthy, a remaining backlog is the main news, so it
     // goes before the positive findings below. In an unhealthy run, it appears further down, or is left to the finding
     // about recovery.

@@ -1,4 +1,5 @@
 /** A group of browsers or devices that receive the messages of a push server. See docs/real-time-delivery.md. */
+import { groupDigits, sum } from "../../base/index.ts";
 import { createProgramEntry, type Invariant, type Program, type ProgramMetric } from "../../runtime/index.ts";
 import {
   flush,
@@ -43,6 +44,22 @@ const subscribers: Program<SubscribersState, SubscriptionMessage | Packet, Subsc
   network: { onDisconnect, sizeBytes },
   timing: { workTimers: ["process"], ignoresWallClock: true, actors: ({ count }) => count },
   safety: { invariants: [monotonicDelivery] },
+  recovery: {
+    shortfalls({ name, options: { count }, running, total }) {
+      const [delivered, missed] = [total("messages-delivered"), total("messages-missed")];
+      const offline = count - sum(running.map((one) => one.subscribers.length - one.reconnecting));
+      return [
+        offline > 0 && {
+          title: "Subscribers are offline at the end",
+          detail: `${groupDigits(offline)} of ${groupDigits(count)} in "${name}" are down, paused or reconnecting`,
+        },
+        missed > 0 && {
+          title: "Subscribers missed messages",
+          detail: `${groupDigits(missed)} of ${groupDigits(delivered + missed)} deliveries to "${name}"`,
+        },
+      ].filter((one) => one !== false);
+    },
+  },
   config: {
     sharedOptions: ["calls", "count"],
     initialOptions: ["rampUp"],
@@ -69,11 +86,13 @@ const subscribers: Program<SubscribersState, SubscriptionMessage | Packet, Subsc
         kind: "gauge",
         description: "subscribers that have yet to reconnect after a failure",
         role: "backlog",
+        cause: "subscribers cannot reconnect",
       },
       "subscriber-lag": {
         kind: "gauge",
         description: "messages not yet processed, per subscriber",
         role: "backlog",
+        cause: "messages arrive faster than the subscribers process them",
       },
       "delivery-latency": { kind: "gauge", description: "latency of the deliveries at this instant, µs" },
     },

@@ -1121,6 +1121,7 @@ function collectSystemEvidence(
     values.forEach((value, row) => (sums[row]! += value));
   // The columns of one series are summed together, which is much faster in a large fleet.
   const [summed, summedOffGrid] = [new Map<number[], number[]>(), new Map<number[], number[]>()];
+  const positions = new Map<number[], number[][]>();
   samples.forEachColumn(ids, ({ node, name, fleet }, column) => {
     const { isReplica, program, spec } = nodes[node]!;
     const { role, outcome = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
@@ -1132,6 +1133,10 @@ function collectSystemEvidence(
     if (role === "dropped" && system.isAsync) {
       if (!system.droppedByOutcome.has(outcome)) system.droppedByOutcome.set(outcome, zeros());
       addToGroup(summed, system.droppedByOutcome.get(outcome)!, column);
+    }
+    if (role === "position") {
+      addToGroup(positions, system.backlog, samples.sumOf([column], taken));
+      return;
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
     if (role === "lag") {
@@ -1178,6 +1183,13 @@ function collectSystemEvidence(
         others[row]! += offGrid.cpuQueues.get(node) ?? 0;
       });
   });
+  for (const [backlog, replicas] of positions) {
+    const gaps = taken.map((_, row) => {
+      const running = replicas.map((own) => own[row]!).filter((position) => position > 0);
+      return running.length === 0 ? 0 : Math.max(...running) - Math.min(...running);
+    });
+    for (const sums of [backlog, offGridOf(backlog)]) addTo(sums, gaps);
+  }
   for (const [sums, columns] of summed) addTo(sums, samples.sumOf(columns, taken));
   for (const [sums, columns] of summedOffGrid) addTo(sums, samples.offGridSumOf(columns, taken));
   for (const system of byName.values()) {

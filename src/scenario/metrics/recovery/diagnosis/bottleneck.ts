@@ -83,7 +83,7 @@ export interface Evidence {
 }
 
 /** A resource is saturated if it is in use, or has a queue, for this fraction of the time. */
-const SATURATED = 0.9;
+export const SATURATED = 0.9;
 /**
  * Callers with few slots cannot keep a dependency fully busy. From this utilization, it is still the bottleneck if it
  * could not serve the load that those callers hold back.

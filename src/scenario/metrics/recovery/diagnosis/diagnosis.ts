@@ -2,7 +2,6 @@
 import { isNeeded } from "../outages.ts";
 import {
   capitalize,
-  fifoLength,
   formatInstant,
   formatList,
   formatNumber,
@@ -44,7 +43,6 @@ import {
   admittedWhenBusy,
   blockedSlots,
   blockingFaults,
-  busyDevice,
   chanceDeviations,
   congestionOf,
   failureRatio,
@@ -111,6 +109,7 @@ import {
   type Component,
   type LoadWindow,
 } from "./load-window.ts";
+import { describeFullBuffers, explainConnectionQueue } from "./connection-limits.ts";
 import { describeUnleased } from "./leases.ts";
 import { AUTOMATIC_ACTIONS, describeFaults, labelsOf } from "./fault-labels.ts";
 import { repeatingFault } from "../recovery-evidence.ts";
@@ -517,6 +516,8 @@ function examinePart(
     const evidence = evidenceOf(window);
     const before = baselineOf(system, faults, window);
     const serving = system.during(window);
+    const atConnection = explainConnectionQueue(serving.components, evidence);
+    if (atConnection !== undefined) return atConnection;
     // A shadow can be the only thing that is overloaded.
     const isCalm = serving !== system && findQueues(serving.components, window).length === 0;
     const withStandby = isCalm ? system.during(window, true) : undefined;
@@ -798,37 +799,6 @@ function examinePart(
       detail: "Requests wait for the link's `bandwidth` before they reach any service.",
     }),
   };
-}
-
-/** Describes each connection on which many messages wait at the end of the run, unless its receiver is too busy to read. */
-function describeFullBuffers(
-  cluster: Cluster,
-  part: ReadonlySet<NodeId> | undefined,
-  window: LoadWindow,
-): Diagnosis[] {
-  return Array.from(cluster.connections?.backlogs() ?? [], ([{ node, unsent }, peer]) => ({
-    node,
-    peer,
-    count: fifoLength(unsent!),
-  }))
-    .filter(
-      ({ node, peer, count }) =>
-        count >= MIN_COLLAPSE &&
-        part?.has(node) !== false &&
-        busyDevice(cluster.nodes[peer]!, window) !== "cpu" &&
-        busyDevice(cluster.nodes[node]!, window) !== "network",
-    )
-    .sort((a, b) => b.count - a.count)
-    .map(({ node, peer, count }) => ({
-      headline: `The bottleneck is the connection from ${cluster.nameOf(node)} to ${cluster.nameOf(peer)}`,
-      detail: `It carries at most one \`receiveBuffer\` per round trip, and ${pluralize(count, "message")} wait in the sender at the end of the run.`,
-      fromUs: window.fromUs,
-      toUs: window.toUs,
-      isOngoing: true,
-      path: [],
-      loop: "unknown",
-      retrying: [],
-    }));
 }
 
 /** Returns the fraction that failed of the requests that started or ended in a time span. */
@@ -2583,6 +2553,15 @@ function explainQueue(
     return {
       headline: `Requests ${tense("expire", "expired")} at ${labelOf(queue, queue.nodes)}`,
       detail: `${formatPercent(Math.min(1, expired), 0)} of its requests ${tense("expire or are", "expired or were")} canceled, although it ${tense("has", "had")} no lasting queue.${faults}`,
+      loop: "unknown",
+    };
+  const [longest] = Object.entries(queue.nodes[0]!.program.metrics?.measures ?? {})
+    .filter(([, { role }]) => role === "backlog")
+    .sort(([a], [b]) => window.mean(queue.nodes, b) - window.mean(queue.nodes, a));
+  if (longest?.[1].cause !== undefined)
+    return {
+      headline: `At ${labelOf(queue, queue.nodes)}, ${longest[1].cause}`,
+      detail: backlog + faults,
       loop: "unknown",
     };
   return {

@@ -26,6 +26,7 @@ export interface Resource {
 
 /** The largest concurrency that a scenario can set. */
 const UNLIMITED = 100_000;
+const INSTANT_CPU = { costUs: 0, hasFreeHandshakes: true } as const;
 
 /**
  * Returns the run without the limits on some resources. Undefined if a limit cannot be lifted, as with a lock, or if a
@@ -43,7 +44,7 @@ export function withoutLimits(cluster: Cluster, resources: readonly Resource[]):
       nodes[id] = {
         ...spec,
         options: { ...(spec.options as object), ...options },
-        ...(one.kind === "cpu" && { costUs: 0 }),
+        ...(one.kind === "cpu" && INSTANT_CPU),
       };
     }
     let isShared = false;
@@ -92,7 +93,7 @@ export function withInstantDevice(
   );
   const instant = (node: NodeSpec): NodeSpec =>
     kind === "cpu"
-      ? { ...node, costUs: 0 }
+      ? { ...node, ...INSTANT_CPU }
       : { ...node, disk: { ...(node.disk ?? spec.disk), ...INSTANT_DISK } };
   return { ...spec, nodes: spec.nodes.map((node, id) => (ids.has(id) ? instant(node) : node)) };
 }
