@@ -55,7 +55,10 @@ function checkField(field: Field, format: Format, at: OptionPath): OptionProblem
       : [
           {
             option: [...at, ...path],
-            problem: `${JSON.stringify(value)} is not a value of this ${type} field${value === null ? ", which is not `nullable`" : ""}`,
+            problem:
+              types[type]!.kind === "integer" && Number.isInteger(value) && !Number.isSafeInteger(value)
+                ? "an integer in a scenario must be less than 2^53 in magnitude"
+                : `${JSON.stringify(value)} is not a value of this ${type} field${value === null ? ", which is not `nullable`" : ""}`,
             found: String(value),
             accepted: symbols ?? [],
           },

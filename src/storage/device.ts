@@ -154,6 +154,7 @@ function createState({ storage }: Model): DeviceState {
   return {
     freeUs: 0,
     waitingSinceUs: undefined,
+    stallReason: undefined,
     counters: { ...COUNTERS },
     bookedUs: 0,
     synced: 0,
@@ -197,6 +198,7 @@ function measure(
     "unwritten-bytes": (own.unflushed ?? 0) + state.cache.dirtyCount * storage.engine.pageBytes,
     compactions: own.compactions ?? 0,
     "compaction-debt": own.debt ?? 0,
+    "outdated-bytes": own.outdated ?? 0,
     "absent-probes": own.absentProbes ?? 0,
     "false-positives": own.falsePositives ?? 0,
     "leaf-capacity": own.leafCapacity ?? 0,
@@ -386,6 +388,7 @@ class DeviceAccess implements Pages {
   #setStall(reason: string | undefined): void {
     const [state, { nowUs, recorder }] = [this.#state, this.#cluster];
     const { waiting, stalledSinceUs } = state;
+    state.stallReason = reason;
     state.waitingSinceUs = waiting.items[waiting.head]?.sinceUs;
     if ((reason === undefined) === (stalledSinceUs === undefined)) return;
     state.stalledUs += nowUs - (stalledSinceUs ?? nowUs);

@@ -68,6 +68,8 @@ export interface EngineMeasures {
   readonly compactions?: number;
   /** Bytes by which the levels are larger than they are while compaction keeps up. */
   readonly debt?: number;
+  /** Bytes of old versions that a merge of the whole data set will have to remove. */
+  readonly outdated?: number;
   /** Bloom filter probes for keys that are not in the file, and those of them that passed. */
   readonly absentProbes?: number;
   readonly falsePositives?: number;

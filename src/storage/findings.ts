@@ -8,6 +8,9 @@ export const MAX_DEFERRED = 0.1;
 /** The utilization above which a rise in write amplification is likely to saturate a disk. */
 const BUSY = 0.5;
 
+/** For each byte of an update, the merges of a hash index read two more and write one more. */
+const MERGE_AMPLIFICATION = 4;
+
 export interface StorageFindings {
   /** One sentence for each system whose writes stalled. */
   readonly stalls: readonly string[];
@@ -39,8 +42,8 @@ export function findStorageProblems(cluster: Cluster, nowUs: number): StorageFin
   };
   return {
     stalls: worst("write-stall-time", ({ name, disk }, own) => {
-      const isStalled = disk.queue!.waitingSinceUs !== undefined;
-      return `${name} accepted no writes for ${formatTime(own["write-stall-time"]!)} in total${isStalled ? ", and is still stalled" : ""}`;
+      const { stallReason } = disk.queue!;
+      return `${name} accepted no writes for ${formatTime(own["write-stall-time"]!)} in total${stallReason === undefined ? "" : `, and is still stalled because ${stallReason}`}`;
     }),
     deferred: [
       ...worst(
@@ -54,6 +57,13 @@ export function findStorageProblems(cluster: Cluster, nowUs: number): StorageFin
         "compaction-debt",
         ({ name }, { "compaction-debt": bytes = 0, "record-bytes": written = 0 }) =>
           bytes > MAX_DEFERRED * written && `the compactions of ${name} are ${formatMegabytes(bytes)} behind`,
+      ),
+      ...worst(
+        "outdated-bytes",
+        ({ name }, { "disk-busy-time": busyUs = 0, compactions = 0, "live-bytes": live = 0 }) =>
+          compactions === 0 &&
+          busyUs * MERGE_AMPLIFICATION > nowUs &&
+          `${name} has yet to merge its log, which rewrites its ${formatMegabytes(live)} of data`,
       ),
       // Write amplification keeps rising until compactions have rewritten the last level.
       ...worst(

@@ -80,9 +80,10 @@ export function createHashIndex(options: HashOptions, space: KeySpace): Engine<H
       state.compactions++;
     },
     storedBytes: ({ stored }) => stored * recordBytes,
-    measure: ({ live, writes, compactions }) => ({
+    measure: ({ live, stored, writes, compactions }) => ({
       live: live * recordBytes,
       logged: writes * recordBytes,
+      outdated: (stored - live) * recordBytes,
       compactions,
     }),
   };

@@ -44,6 +44,8 @@ interface LsmState {
   falsePositives: number;
 }
 
+type Files = Pick<LsmState, "levels" | "sizes" | "nextPageId">;
+
 /** The effect of a flush or compaction: `outputs` replace the files with the IDs in `inputs`. */
 interface Merge {
   readonly inputs: readonly number[];
@@ -68,7 +70,7 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
     capacities.push(capacities[level - 1]! * (isLeveled && level === 1 ? 1 : sizeRatio));
   capacities[lastLevel] = Infinity;
 
-  const numbered = (state: LsmState, file: FileContent): SortedFile => {
+  const numbered = (state: Files, file: FileContent): SortedFile => {
     const id = state.nextPageId;
     state.nextPageId += Math.ceil(recordsIn(file) / pageRecords);
     const { min, max, keys, preloaded, isBase } = file;
@@ -76,19 +78,8 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
   };
 
   /** Returns a tree in its steady state. The first level that is large enough has all preloaded keys. */
-  function create(): LsmState {
-    const state: LsmState = {
-      memtable: new Set(),
-      buffered: 0,
-      immutable: undefined,
-      levels: capacities.map(() => []),
-      inserted: new PersistentMap(),
-      nextPageId: 0,
-      sizes: capacities.map(() => 0),
-      compactions: 0,
-      absentProbes: 0,
-      falsePositives: 0,
-    };
+  function preload(): Files {
+    const state: Files = { levels: capacities.map(() => []), sizes: capacities.map(() => 0), nextPageId: 0 };
     if (space.preloaded === 0) return state;
     const addRun = (level: number, preloaded: number, isBase: boolean): void => {
       const whole = { min: 0, max: space.span, keys: NO_KEYS, preloaded, isBase };
@@ -107,7 +98,7 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
     }
     return state;
   }
-  const preloadedPages = create().nextPageId;
+  const { levels: preloadedLevels, sizes: preloadedSizes, nextPageId: preloadedPages } = preload();
 
   /** Replaces a full memtable, unless the previous one has yet to be flushed. */
   function rotate(state: LsmState): boolean {
@@ -188,7 +179,19 @@ export function createLsm(options: LsmOptions, space: KeySpace): Engine<LsmState
   return {
     pageBytes,
     preloadedPages,
-    create,
+    // Runs are immutable, so all replicas share the preloaded ones.
+    create: () => ({
+      memtable: new Set(),
+      buffered: 0,
+      immutable: undefined,
+      levels: preloadedLevels.map((runs) => [...runs]),
+      inserted: new PersistentMap(),
+      nextPageId: preloadedPages,
+      sizes: [...preloadedSizes],
+      compactions: 0,
+      absentProbes: 0,
+      falsePositives: 0,
+    }),
     // A scan merges all runs, and cannot use their Bloom filters.
     read(state, position, pages, isScan) {
       const { memtable, immutable } = state;

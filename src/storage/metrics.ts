@@ -63,8 +63,14 @@ export const STORAGE_METRICS: readonly ProgramMetric[] = [
   },
   counter("disk-reads", "Read operations that were sent to disks. An operation has at most 256 KiB."),
   counter("disk-writes", "Write operations that were sent to disks, including those of the log."),
-  counter("disk-bytes-read", "Bytes read from disks."),
-  counter("disk-bytes-written", "Bytes written to disks, including the log."),
+  counter(
+    "disk-bytes-read",
+    "Bytes of the reads that were sent to disks, including those that still wait in the queue.",
+  ),
+  counter(
+    "disk-bytes-written",
+    "Bytes of the writes that were sent to disks, including the log and those that still wait in the queue.",
+  ),
   {
     ...writeAmplification,
     compute: (span) => (whyUnwritten(span) === undefined ? writeAmplification.compute(span) : null),

@@ -21,7 +21,9 @@ const common = (pageSize: string) => ({
     .describe(
       "Memory for cached pages: the buffer pool or block cache, and the operating system's cache. It is full when the run starts, and empty after a crash.",
     ),
-  pageSize: size(512, "512B").prefault(pageSize).describe("Size of one random read."),
+  pageSize: size(512, "512B")
+    .prefault(pageSize)
+    .describe("Size of one random read. If a record is larger, every page has the size of a record."),
 });
 
 const keyOrder = z

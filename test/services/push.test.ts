@@ -295,3 +295,41 @@ it("does not warn about a fault between the replicas of a server", () => {
   const setup = { server: "replicas: 2", faults: "{ at: 1s, cut: [s1, s2] }" };
   expect(warningsOf(open(source(setup)))).toEqual([]);
 });
+
+describe("the summary", () => {
+  const summaryOf = (setup: Setup): string => {
+    const { title, detail } = resultOf(open(source(setup))).summary;
+    return `${title}: ${detail}`;
+  };
+
+  it.each(["pause", "crash"])("reports the subscribers that are offline after a %s", (fault) => {
+    expect(summaryOf({ subscribers: "count: 10, replicas: 2", faults: `{ at: 3s, ${fault}: u1 }` })).toBe(
+      'Subscribers are offline at the end: 5 of 10 in "u" are down, paused or reconnecting',
+    );
+  });
+
+  it("reports missed messages", () => {
+    const setup = { server: "replaySize: 0", subscribers: "count: 1, method: polling, pollInterval: 5s" };
+    expect(summaryOf(setup)).toBe('Subscribers missed messages: 9 of 9 deliveries to "u"');
+  });
+
+  it("counts the messages that a partitioned replica lacks as a backlog", () => {
+    const faults = "{ at: 10s, partition: [[s1], [s2]] }";
+    const text = source({ server: "replicas: 2", subscribers: "count: 10", faults, until: "100.5s" });
+    const { summary } = resultOf(open(text.replace("calls: s, rate", "calls: s, target: s1, rate")));
+    expect(summary).toMatchObject({
+      status: "failed",
+      detail: expect.stringContaining("to 91 at") as string,
+    });
+  });
+});
+
+it("the diagnosis names the CPU of a server that cannot keep up", () => {
+  const run = createRun(
+    open(source({ server: "deliveryTime: 20ms", subscribers: "count: 100", until: "60s" })),
+  );
+  run.advance();
+  expect(run.result({ diagnoses: true }).diagnosis?.headline).toBe(
+    "At s, messages are published faster than the CPU can send them",
+  );
+});

@@ -133,6 +133,7 @@ describe("other tools", () => {
       "A longer run would load the disk more: db1 has yet to write 0.01 MB from memory",
     ],
     ["disk: { size: 5kB }, storage: { engine: hash }", "Writes stalled: db1 accepted no writes for 9.9"],
+    ["disk: { size: 5kB }, storage: { engine: btree }", "is still stalled because the disk is full"],
   ])("the summary of %s reports it", (db, finding) => {
     const { summary } = runOf({ db, users: inserts(100) }).result();
     expect([summary, ...summary.others].map(({ title, detail }) => `${title}: ${detail}`).join()).toContain(
@@ -147,6 +148,18 @@ describe("other tools", () => {
     const { summary } = runOf({ db, users }).result();
     expect(JSON.stringify(summary)).toContain("its compactions may still grow");
   });
+
+  it.each([
+    ["20kB/s", true],
+    ["50kB/s", false],
+  ])(
+    "the summary doubts a hash index on %s only if its first merge can saturate the disk",
+    (bandwidth, isDoubted) => {
+      const db = `disk: { bandwidth: ${bandwidth} }, storage: { engine: hash, dataSize: 1MB }`;
+      const { summary } = runOf({ db, users: uniform("write", 100) }).result();
+      expect(JSON.stringify(summary).includes("has yet to merge its log")).toBe(isDoubted);
+    },
+  );
 
   it("the read latency of a sharded store with an engine gets no warning", () => {
     const db = "disk: { readLatency: 1ms }, storage: { engine: hash }, shards: { count: 2 }";

@@ -71,10 +71,13 @@ describe.each(["http1.1", "http2"])("over %s", (protocol) => {
   });
 
   test("a server does not dial a caller whose connection has closed", () => {
-    const setup = { connections: `protocol: ${protocol}, closeOnTimeout: true`, server: "serviceTime: 3s" };
+    const setup = {
+      connections: `protocol: ${protocol}, ${protocol === "http2" ? "closeOnTimeout: true" : ""}`,
+      server: "serviceTime: 3s",
+    };
     const { metrics, run } = simulate({ ...setup, policy: "timeout: 1s" });
     expect(metrics["handshakes"]).toBe(1);
-    expect(run.cluster.connections!.size).toBe(0);
+    expect(run.cluster.connections!.transport!.size).toBe(0);
   });
 
   test("a fault that selects new connections blocks a replacement, but not an open connection", () => {
@@ -353,7 +356,8 @@ describe("handshakes", () => {
     const run = createRun(open(text));
     run.advance();
     const ends = valuesOf(run.cluster.history).filter(({ type }) => type === "ok");
-    expect(ends.map(({ timeUs }) => timeUs / 1000)).toEqual([400, 500, 600]);
+    // The first request arrives at 350 ms, and waits for the third handshake.
+    expect(ends.map(({ timeUs }) => timeUs / 1000)).toEqual([500, 500, 600]);
   });
 
   test("cost CPU time even if the client has given up", () => {
@@ -465,4 +469,81 @@ test("reports the limits that a run never reaches", () => {
     "network.connections.streamWindow",
     "network.connections.congestion",
   ]);
+});
+
+describe("an overloaded connection", () => {
+  const diagnose = (setup: Setup) => {
+    const clients = "c: { calls: s, rate: 40/s, mix: { read: 100 }, policy: {} }";
+    const run = createRun(open(textOf({ clients, ...setup }).replace("until: 60s", "until: 10s")));
+    run.advance();
+    return run.result({ diagnoses: true }).diagnosis!;
+  };
+
+  test.each([
+    ["protocol: http1.1, maxConnections: 2", "", "from c to s", "`maxConnections`"],
+    ["protocol: http2, maxStreams: 2", "", "from c to s", "`maxStreams`"],
+    ["protocol: http2, maxRequests: 2", "", "from c to s", "`maxRequests`"],
+    ["protocol: http2, connectionWindow: 64kB", "responseSize: 50kB", "from s to c", "`connectionWindow`"],
+    ["protocol: tcp, lossInterval: 20", "responseSize: 50kB", "from s to c", "the congestion window"],
+  ])("is the bottleneck with %s", (connections, size, ends, limit) => {
+    expect(diagnose({ connections, server: `serviceTime: 0, ${size}` })).toMatchObject({
+      headline: `The bottleneck is the connection ${ends}`,
+      detail: expect.stringContaining(limit) as string,
+    });
+  });
+
+  test("is not blamed for a saturated server", () => {
+    const setup = {
+      connections: "protocol: http1.1, maxConnections: 10",
+      server: "cores: 1, serviceTime: 50ms",
+    };
+    expect(diagnose(setup).bottleneck).toMatchObject({ system: "s", kind: "cores" });
+  });
+
+  test("is not found below the limit", () => {
+    const { headline } = diagnose({ connections: "protocol: http1.1, maxConnections: 6" });
+    expect(headline).toBe("No bottleneck at this load");
+  });
+});
+
+test.each([
+  ["", 330],
+  ["{ at: 1200ms, pause: lb, for: 100ms }", 430],
+])("a load balancer's events wait for its handshakes, with the faults [%s]", (faults, ms) => {
+  // The handshake uses the CPU from 1,050 to 1,400 ms. The other request arrives at 1,090 ms, and needs 15 ms after that.
+  const run = createRun(
+    open(`lightcone: 2
+title: T
+services:
+  lb: { program: load-balancer, calls: s }
+  s: { serviceTime: 0 }
+clients:
+  cold: { calls: lb, count: [a], script: [{ at: 1s, client: a, read: x }], policy: {} }
+  warm: { calls: lb, count: [b], script: [{ at: 1085ms, client: b, read: x }], policy: {} }
+network:
+  latency: 5ms
+  links: [{ between: [cold, lb], latency: 50ms, connections: { protocol: http3, handshakeCpuTime: 350ms } }]
+faults: [${faults}]
+run: { until: 3s }
+metrics: [latency max of warm]
+`),
+  );
+  run.advance();
+  expect(run.result().metrics["latency max of warm"]).toBe(ms);
+});
+
+test("a slow link does not time out while its segments arrive", () => {
+  const setup = {
+    connections: "protocol: tcp",
+    server: "serviceTime: 0, responseSize: 20kB",
+    link: "bandwidth: 900B/s",
+  };
+  // The handshake and the request take 0.26 s, and the response 22.2 s and half a round trip.
+  expect(simulate(setup)).toMatchObject({ errors: ["ok"], ms: [expect.closeTo(22_530, -2)] });
+});
+
+test("closeOnTimeout is rejected with HTTP/1.1", () => {
+  expect(() => open(textOf({ connections: "protocol: http1.1, closeOnTimeout: true" }))).toThrow(
+    "does not apply to http1.1",
+  );
 });

@@ -55,6 +55,8 @@ interface BackupState {
   readonly stored: PersistentMap<string, Repository>;
   /** The restore in progress, or else the data that the standby is loading. */
   pending: (Transfer & { delayUs: number }) | undefined;
+  /** When the latest `Segment` arrived, or 0 if none has since the start. */
+  fetchedUs: number;
   readonly observed: { hasRestored?: true; hasGap?: true; hasExpired?: true };
 }
 
@@ -113,9 +115,11 @@ export const backup: Program<BackupState, BackupMessage, BackupOptions> = {
   },
   erasure: {
     retainsUntilUs: (state, key) => (hasValue(repositoryOf(state), key) ? Infinity : 0),
+    copiedUntilUs: ({ options, fetchedUs }) => (options.archiveInterval === undefined ? Infinity : fetchedUs),
     isDurable: true,
   },
   recovery: {
+    isRestoring: ({ pending }) => pending?.command !== undefined,
     countdowns: ({ pending }) => (pending?.command === undefined ? [] : [{ name: "restore", elapsedUs: 0 }]),
   },
   display: {
@@ -149,6 +153,7 @@ function start(options: BackupOptions, saved: Repository | undefined, ctx: Conte
     options,
     stored: new PersistentMap<string, Repository>([[CELL, repository]]),
     pending,
+    fetchedUs: 0,
     observed: {},
   };
   if (pending !== undefined) sendRestore(state, ctx);
@@ -206,6 +211,7 @@ function onBackup(state: BackupState, message: Backup, ctx: Context): void {
 
 function onSegment(state: BackupState, { log }: Segment, ctx: Context): void {
   const { segments, archived } = repositoryOf(state);
+  state.fetchedUs = ctx.monotonicTime();
   if (log.length <= archived) return;
   const oldestUs = ctx.monotonicTime() - (state.options.maxArchiveLag ?? Infinity);
   const dropped = countLeading(

@@ -223,7 +223,8 @@ export const singleNode: Program<
     committedCount: ({ applied }) => applied,
   },
   erasure: {
-    retainsUntilUs: ({ machine }, key) => (readKey(machine.store, key) === null ? 0 : Infinity),
+    retainsUntilUs: ({ machine, copy }, key) =>
+      (readKey(machine.store, key) ?? copy?.backup.contents.get(key) ?? null) === null ? 0 : Infinity,
     isDurable: true,
   },
   replication: {
@@ -275,6 +276,7 @@ export const singleNode: Program<
         : []),
       ...edgesOf({ publisher }).flatMap((edge) => cooldownsOf(edge, nowUs)),
     ],
+    isRestoring: ({ load }) => load?.message.epoch !== undefined && load.status !== "done",
     isAdaptive: (state) => edgesOf(state).some(isAdaptiveCaller),
     reactions: (state) => edgesOf(state).flatMap(reactionsOf),
     countdowns: (state) => edgesOf(state).flatMap(countdownsOf),

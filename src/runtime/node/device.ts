@@ -30,4 +30,6 @@ export interface DeviceQueue {
   freeUs: number;
   /** When the oldest write that a stalled storage engine has not accepted was issued, if there is one. */
   waitingSinceUs: number | undefined;
+  /** Why the storage engine accepts no writes, as a clause. */
+  stallReason: string | undefined;
 }

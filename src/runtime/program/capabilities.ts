@@ -527,6 +527,8 @@ export interface ForwardingCapability<S, O> {
 export interface ErasureCapability<S> {
   /** Returns the time until which the node has a value for a key if nothing else happens, in microseconds, or 0. */
   retainsUntilUs(state: S, key: string): number;
+  /** For an archive, returns the time up to which it has fetched the store's writes, in microseconds. */
+  copiedUntilUs?(state: S): number;
   /** Whether the copies survive a crash. */
   readonly isDurable: boolean;
 }

@@ -26,6 +26,7 @@ export function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections
   const problems = [
     ...groups.flatMap((group) => checkCall(group, systems, names)),
     ...calls.flatMap((call) => checkProgramsCall(call, systems)),
+    ...checkLogReaders(calls),
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
@@ -55,6 +56,22 @@ export function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections
       accepted: [`clients with calls: ${name}`],
     })),
   ];
+}
+
+/** Checks that a store has at most one backup repository. A second one would not learn of the other's restores. */
+function checkLogReaders(calls: readonly CallEdge[]): Diagnostic[] {
+  const readers = Map.groupBy(
+    calls.filter(({ readsLog }) => readsLog),
+    ({ to }) => to,
+  );
+  return Array.from(readers.values()).flatMap(([first, ...others]) =>
+    others.map(({ path, to }) => ({
+      path,
+      problem: `a store can have only one backup repository, and "${to}" already has "${first!.from!}"`,
+      found: to,
+      accepted: ["another store"],
+    })),
+  );
 }
 
 /** Checks that a program calls a system whose program supports its requests. */

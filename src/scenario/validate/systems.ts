@@ -58,6 +58,7 @@ export interface CallEdge {
   readonly to: string;
   readonly accepts: SystemCall["accepts"];
   readonly problems: SystemCall["problems"];
+  readonly readsLog: SystemCall["readsLog"];
   readonly path: Path;
   readonly optionsAt: Path;
 }
@@ -66,12 +67,13 @@ export interface CallEdge {
 export function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
   const { program, options } = settings;
   const calls = programs[program]!.calls(options);
-  return calls.map(({ at, system, accepts, problems }) => ({
+  return calls.map(({ at, system, accepts, problems, readsLog }) => ({
     from: name,
     callerProgram: program,
     to: system,
     accepts,
     problems,
+    readsLog,
     path: [...optionsAt, ...at],
     optionsAt,
   }));

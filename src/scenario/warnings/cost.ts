@@ -227,7 +227,10 @@ function unusedSizes(topology: Topology): string[] {
       return (storage ?? disk.iops ?? disk.bandwidth) !== undefined || backedUp.includes(system.name!);
     })
     .map((system) => formatPath([...pathOf(ownerOf(system, topology.systems)), "valueSize"]));
-  return sizePathsOf(topology)
+  const schemas = Object.keys(topology.scenario.document.schemas ?? {})
+    .map((name): Path => ["schemas", name, "size"])
+    .filter((path) => valueAtPath(topology.scenario.written, path) !== undefined);
+  return [...sizePathsOf(topology), ...schemas]
     .filter((path) => !onDisk.includes(formatPath(path)))
     .map((path) => noEffect(path, "it requires `network.bandwidth` or `prices.crossZoneGB`"));
 }

@@ -57,7 +57,21 @@ const restore = (at: string, more = ""): string => `{ at: ${at}, admin: vault, c
 const disaster = `${destroy("55500ms")}, ${restore("60500ms")}`;
 const failureOf = (setup: Setup): string => JSON.stringify(run(setup).skippedFaults);
 
+it("rejects a second repository for a store", () => {
+  const more = "offsite: { program: backup, nodes: 1, options: { source: db } }";
+  expect(() => start({ vault: "", faults: "", more })).toThrow('"db" already has "vault"');
+});
+
 describe("a restore", () => {
+  it("leaves the number of discarded writes unknown until it ends", () => {
+    const { metrics, whyUnknown } = run({
+      vault: "archiveInterval: 1s, replayBandwidth: 1B/s",
+      faults: disaster,
+    });
+    expect(metrics["discarded-writes"]).toBeNull();
+    expect(whyUnknown?.["discarded-writes"]).toContain("a restore has not finished");
+  });
+
   it.each([
     ["a full backup", "fullInterval: 30500ms", 25, 24_500],
     ["an incremental backup", "fullInterval: 61s, incrementalInterval: 15250ms", 10, 9_500],
@@ -282,6 +296,21 @@ describe("time-to-erase", () => {
   w: { calls: view, serviceTime: 0 }
   view: { program: single-node, nodes: 1 }`;
     expect(erase("", { more, db: "nodes: 1, options: { cdc: q }" }).metrics["time-to-erase"]).toBe(ms);
+  });
+
+  it.each([
+    [
+      "a crash loses the delete",
+      "",
+      "{ at: 10s, disk-lose-writes: db, for: 10s }, { at: 17s, crash: db, for: 5s }",
+    ],
+    ["a backup in progress has the record", "fullInterval: 10s, bandwidth: 0.5B/s", ""],
+  ])("has only a lower bound if %s", (_, vault, faults) => {
+    expect(erase(vault, { faults }).metricBounds).toEqual({ "time-to-erase": [105_000, Infinity] });
+  });
+
+  it("is unknown while the write has yet to be archived", () => {
+    expect(erase("archiveInterval: 200s").whyUnknown?.["time-to-erase"]).toContain("has yet to archive");
   });
 
   it("has only a lower bound if a restore brings the record back", () => {

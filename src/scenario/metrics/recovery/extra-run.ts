@@ -71,7 +71,7 @@ export function runExtra(
   for (;;) {
     if (shouldStop?.() === true)
       return limitName === undefined
-        ? stop("was interrupted", "Use `lightcone run` without a time limit")
+        ? stop("was interrupted", "Let `lightcone run` finish, without a time limit")
         : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
     const nextCheckAt = Math.min(maxEvents, limits?.events ?? Infinity, nextLimitCheck(cluster.events));
     if (cluster.run(untilUs, nextCheckAt, nextWorkCheck(cluster))) return undefined;

@@ -1,5 +1,5 @@
 /** The recovery point and recovery time of a restore or failover, and the time to erase a record. */
-import { isExclusiveLeadingRole, valueAt } from "../../../base/index.ts";
+import { isExclusiveLeadingRole, valueAt, valuesOf } from "../../../base/index.ts";
 import type { Operation } from "../../../history/index.ts";
 import type { Node, NodeId } from "../../../runtime/index.ts";
 import { isUpdate, pendingUpdates } from "../../evaluate/missing-updates.ts";
@@ -208,7 +208,7 @@ function followCopies(view: RunView): Erasure | string | undefined {
     !isDelete(one) && deletes.has(keyOf(view, one)) && pending.some((held) => held.has(one.index));
   if (operations.filter(isUpdate).some(isOnItsWay))
     return "a value of a deleted key is still on its way to a store. Increase run.until";
-  const cluster = createControl(view.cluster, view.cluster.spec);
+  const cluster = createControl(view.cluster, view.cluster.spec, new Set(["status"]));
   cluster.samples.stop();
   const goneUs = Array.from(deletes.values());
   const held = new Map<NodeId, number[]>();
@@ -221,6 +221,7 @@ function followCopies(view: RunView): Erasure | string | undefined {
     held.set(id, state === undefined ? [] : retainsUntilUs(node, deletes.keys()));
   };
   for (let faults = 0; cluster.kernel.queue.earliestUs() <= untilUs;) {
+    const noted = cluster.notes.length;
     const stop = runExtra(
       "run that follows deleted keys",
       cluster,
@@ -231,13 +232,27 @@ function followCopies(view: RunView): Erasure | string | undefined {
     if (stop !== undefined && !stop.isAtMaxEvents) return stop.reason;
     if (faults === cluster.conditionCount) inspect(cluster.nodes[cluster.lastNode]!);
     else cluster.nodes.forEach(inspect);
+    // A fault can restart any node, which may then have lost the delete.
+    for (const { kind, node } of valuesOf(cluster.notes, noted))
+      if (kind === "status") inspect(cluster.nodes[node]!);
     faults = cluster.conditionCount;
   }
   for (const node of held.keys()) release(node, untilUs);
-  return {
-    longestUs: Math.max(...Array.from(deletes.values(), (us, at) => goneUs[at]! - us)),
-    isComplete: [...held.values()].flat().every((us) => us <= untilUs),
-  };
+  const isComplete = [...held.values()].flat().every((us) => us <= untilUs);
+  const lastWriteUs = operations.reduce(
+    (last, one) =>
+      isUpdate(one) && !isDelete(one) && deletes.has(keyOf(view, one))
+        ? Math.max(last, one.completeUs ?? 0)
+        : last,
+    0,
+  );
+  const behind = cluster.nodes.find(
+    ({ program, state }) =>
+      state !== undefined && (program.erasure?.copiedUntilUs?.(state) ?? Infinity) < lastWriteUs,
+  );
+  if (isComplete && behind !== undefined)
+    return `${behind.name} has yet to archive the log that may have a deleted value. Increase run.until`;
+  return { longestUs: Math.max(...Array.from(deletes.values(), (us, at) => goneUs[at]! - us)), isComplete };
 }
 
 const timeToErase: Metric = {
@@ -257,7 +272,8 @@ const timeToErase: Metric = {
     return typeof erasure === "object" ? erasure.longestUs : undefined;
   }),
   whyUnknown(view) {
-    const erasure = erasureOf(view) ?? "no key was deleted for the rest of the run";
+    const erasure =
+      erasureOf(view) ?? "no delete succeeded whose key stayed unwritten for the rest of the run";
     return typeof erasure === "string" ? erasure : undefined;
   },
 };

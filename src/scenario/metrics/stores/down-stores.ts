@@ -47,14 +47,23 @@ export function unknownIfUninspected(
     ...metric,
     description: `${metric.description} Unknown instead of 0 if a store has no running node at the end.`,
     compute(view) {
+      if (isRestoring(view)) return null;
       const count = metric.compute(view);
       return count === 0 && whyUninspected(view) !== undefined ? null : count;
     },
     whyUnknown(view) {
+      if (isRestoring(view))
+        return "a restore has not finished, so it is not known what it brings back. Increase run.until";
       const reason = whyUninspected(view);
       return reason !== undefined && (metric.compute(view) ?? 0) === 0 ? reason : undefined;
     },
   };
+}
+
+function isRestoring({ cluster }: RunView): boolean {
+  return cluster.nodes.some(
+    ({ program, state }) => state !== undefined && program.recovery?.isRestoring?.(state),
+  );
 }
 
 /**

@@ -63,7 +63,9 @@ export function explainConnectionQueue(
   const owners = new Map(components.flatMap((one) => one.reserved.map(({ id }) => [id, one] as const)));
   const rows = samples.flatMap(({ connectionQueues }, row) =>
     connectionQueues.flatMap(({ from, to, limit, length }) =>
-      owners.has(from) && owners.has(to) ? { from: owners.get(from)!, to: owners.get(to)!, limit, length, row } : [],
+      owners.has(from) && owners.has(to)
+        ? { from: owners.get(from)!, to: owners.get(to)!, limit, length, row }
+        : [],
     ),
   );
   const groups = Map.groupBy(rows, ({ from, to, limit }) => `${from.name} ${to.name} ${limit}`);
