@@ -39,6 +39,15 @@ claims:
   - description: The batch alone is not enough when a server is down, and a third of the pages fail.
     with: { "services.site.endpoints.page[0].batch": 20 }
     expect: metric(availability from 18s to 21s) > 60% and metric(availability from 18s to 21s) < 75%
+  - description: With items of 100 kB on links of 1 MB/s, no page loads in time.
+    with: { services.catalog.endpoints.item.responseSize: 100kB, network.bandwidth: 1MB/s }
+    expect: metric(availability) == 0%
+  - description: With a TLS handshake for each call, the proxy runs out of CPU, and almost no page loads.
+    with: { network.connections: { protocol: http1.1, tls: 1.3, maxRequests: 1, handshakeCpuTime: 10ms } }
+    expect: metric(availability) < 5%
+  - description: An intruder uses up the proxy's rate limit, and almost no page loads.
+    with: { clients.intruder: { calls: proxy.item, rate: 2000/s, from: 36s } }
+    expect: metric(availability of people from 38s) < 5%
 lesson: ./eight-fallacies.md
 next: services/readers-first
 view:

@@ -89,6 +89,7 @@ export {
   isRetry,
   wasHeld,
   measureNode,
+  positionGaps,
   stepAt,
   type Sample,
 } from "./recording/samples.ts";

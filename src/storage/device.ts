@@ -29,6 +29,7 @@ import type { StorageOptions } from "./options.ts";
 import {
   accessPage,
   createPageCache,
+  fillFreeFrames,
   NEEDS_READ,
   NEEDS_WRITE,
   takeDirty,
@@ -124,7 +125,7 @@ export function createDevice(
     measures: Object.keys(measure(model, createState(model), 0, 0)),
     measure: (node, nowUs) => measure(model, stateOf(model, node), nowUs, node.disk.stalledUntilUs),
     put: (cluster, node, key) => on(cluster, node).put(key),
-    afterRead: (cluster, node, keys, plan) => on(cluster, node).afterRead(keys, plan),
+    afterRead: (cluster, node, ...read) => on(cluster, node).afterRead(...read),
     sync: (cluster, node, token, latencyUs) => on(cluster, node).sync(token, latencyUs),
     onIo: (cluster, node, thread, payload) =>
       on(cluster, node).onIo(thread, payload as PendingRead | undefined),
@@ -240,23 +241,26 @@ class DeviceAccess implements Pages {
     this.#drain();
   }
 
-  afterRead(keys: readonly string[], plan: Scan["plan"]): AfterRead {
+  afterRead(keys: readonly string[], plan: Scan["plan"], isBackground: boolean): AfterRead {
     const [state, { storage }, { context }] = [this.#state, this.#model, this.#node];
     if (storage === undefined) return context;
     const { engine, space, cachePages } = storage;
-    state.counters["key-reads"] += keys.length;
+    const count = (pages: number): void => {
+      if (isBackground) return;
+      state.counters["key-reads"] += keys.length;
+      state.counters["key-read-pages"] += pages;
+    };
     let [doneUs, unreadBytes] = [this.#cluster.nowUs, 0];
     if (plan === "full-scan") {
-      // The pages bypass the cache, as in PostgreSQL.
       const cachedPages = Math.min(cachePages, state.cache.pages.length + state.cache.unlisted);
       unreadBytes = Math.max(0, engine.storedBytes(state.engine) - cachedPages * engine.pageBytes);
-      state.counters["key-read-pages"] += Math.ceil(unreadBytes / engine.pageBytes);
+      count(Math.ceil(unreadBytes / engine.pageBytes));
       if (unreadBytes === 0) return context;
     } else {
       if (plan !== undefined) this.#scanned = new Set();
       const isScan = plan !== undefined && space.isOrdered;
       for (const key of keys) engine.read(state.engine, space.positionOf(key), this, isScan);
-      state.counters["key-read-pages"] += this.#misses.length;
+      count(this.#misses.length);
       doneUs = this.#readMisses(isScan);
       if (doneUs <= this.#cluster.nowUs) return context;
     }
@@ -275,6 +279,13 @@ class DeviceAccess implements Pages {
       const bytes = Math.min(unreadBytes, this.#partBytes(MAX_IO_BYTES));
       this.#issue("read", bytes, MAX_IO_BYTES);
       this.#schedule(this.#state.freeUs, 0, { unreadBytes: unreadBytes - bytes, action });
+      if (bytes === unreadBytes) {
+        const { engine } = this.#model.storage!;
+        fillFreeFrames(
+          this.#state.cache,
+          Math.ceil(engine.storedBytes(this.#state.engine) / engine.pageBytes),
+        );
+      }
     } else if ("timer" in action) context.setTimer(action.timer, action.delayUs, action.key);
     else if (action.to === id) program.onMessage(state, id, action.message, context);
     else context.send(action.to, action.message);

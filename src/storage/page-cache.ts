@@ -89,6 +89,13 @@ export function accessPage(
   return cost;
 }
 
+/** Keeps the pages that a full scan has read, as far as they fit. As in PostgreSQL, a scan evicts nothing. */
+export function fillFreeFrames(cache: PageCache, storedPages: number): void {
+  const listed = cache.pages.length;
+  cache.unused = Math.max(cache.unused, storedPages - listed);
+  cache.unlisted = Math.max(cache.unlisted, Math.min(cache.capacity, storedPages) - listed);
+}
+
 /** Marks all changed pages as clean, and returns their number. */
 export function takeDirty(cache: PageCache): number {
   const { dirtyCount, flags } = cache;

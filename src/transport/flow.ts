@@ -128,11 +128,15 @@ export class Sender {
   /** Drops the message of a stream, unless it already has a delivery event. */
   reset(stream: number): void {
     const { flow } = this;
-    const transfer = flow.sending.get(stream) ?? flow.blocked.find(({ id }) => id === stream);
+    const transfer = this.#find(stream);
     if (transfer === undefined) return;
     if (!flow.sending.delete(stream)) flow.blocked = flow.blocked.filter((other) => other !== transfer);
     endOf(this.#link.connection, this.#from).unacknowledged--;
     dropUnsent(this.#link.cluster, this.#from, this.#to, transfer.unsent);
+  }
+
+  #find(stream: number): Transfer | undefined {
+    return this.flow.sending.get(stream) ?? this.flow.blocked.find(({ id }) => id === stream);
   }
 
   /** Drops all messages, because the sender has closed its end. */
@@ -251,6 +255,7 @@ export class Sender {
       lastReceived: 0,
       receivedBytes: 0,
       frames: [],
+      arrivalUs: 0,
       path: undefined,
     };
     flow.isWindowLimited = false;
@@ -306,8 +311,13 @@ export class Sender {
       const isLost = this.#transmit(flight, hole.bytes, "").length > 0;
       hole.isDetected = false;
       hole.transmission = flow.segments;
-      if (!isLost) flow.repairUs = flow.arrivalUs;
-      return isLost;
+      if (isLost) return true;
+      if (hole.lane === 0) flow.repairUs = flow.arrivalUs;
+      else {
+        const transfer = this.#find(hole.lane);
+        if (transfer !== undefined) transfer.arrivalUs = Math.max(transfer.arrivalUs, flight.arrivalUs);
+      }
+      return false;
     });
   }
 
@@ -326,6 +336,8 @@ export class Sender {
         takesTurns ? turnBytes - (transfer.sentBytes % turnBytes) : Infinity,
       );
       const ofStream = this.#credit("streamWindow", options.streamWindowBytes, transfer, wanted);
+      // The messages without a stream share one window.
+      if (ofStream < wanted && !transfer.isStream) flow.limit = "streamWindow";
       if (ofStream <= 0) continue;
       const ofConnection = this.#credit("connectionWindow", options.connectionWindowBytes, flow, ofStream);
       const allowed = this.#credit(
@@ -368,7 +380,7 @@ export class Sender {
     transfer.sentBytes += bytes;
     transfer.inFlightBytes += bytes;
     transfer.sequence = flow.segments;
-    transfer.arrivalUs = flow.arrivalUs;
+    transfer.arrivalUs = lane === 0 ? flow.arrivalUs : Math.max(transfer.arrivalUs, flight.arrivalUs);
     if (transfer.remainingBytes > 0) return;
     flow.sending.delete(transfer.id);
     flow.blocked.push(transfer);
@@ -392,7 +404,8 @@ export class Sender {
     const path = (flight.path ??= this.#samplePath());
     network.routePacket(from, to, nowUs, kind, bytes);
     cluster.recorder.usage?.onSend(nowUs, from, to, bytes);
-    flow.arrivalUs = Math.max(flow.arrivalUs, nowUs + network.delayUs);
+    flight.arrivalUs = nowUs + network.delayUs;
+    flow.arrivalUs = Math.max(flow.arrivalUs, flight.arrivalUs);
     flow.inFlightBytes += bytes;
     if (bytes > segmentBytes) this.#trigger("segmentSize");
     const lost: Pick<Hole, "sequence" | "bytes">[] = [];
@@ -446,7 +459,7 @@ export class Sender {
     flow.blocked = blocked;
     for (const transfer of ready) {
       const { tag, cause, message } = transfer.unsent;
-      transfer.arrivalUs = Math.max(transfer.arrivalUs, flow.repairUs);
+      if (this.#laneOf(transfer) === 0) transfer.arrivalUs = Math.max(transfer.arrivalUs, flow.repairUs);
       end.lastArrivalUs = Math.max(end.lastArrivalUs, transfer.arrivalUs);
       cluster.kernel.queue.schedule(
         transfer.arrivalUs,
@@ -478,6 +491,8 @@ interface OpenFlight {
   lastReceived: number;
   receivedBytes: number;
   readonly frames: [transfer: number, bytes: number][];
+  /** When its latest frame arrives, regardless of earlier frames. */
+  arrivalUs: number;
   /** Undefined while the flight is empty. */
   path: Path | undefined;
 }

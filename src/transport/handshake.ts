@@ -106,6 +106,7 @@ export function onHello(link: Link, id: number, client: NodeId, server: NodeId, 
     sendReply(link, id);
     return;
   }
+  node.handshakeUs += workUs;
   if (workUs !== cpuUs) markUsed(cluster, node, "cost");
   if (capability?.onHandshake === undefined) {
     doneUs = node.busyUntilUs = Math.max(nowUs, node.busyUntilUs) + workUs;

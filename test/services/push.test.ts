@@ -333,3 +333,41 @@ it("the diagnosis names the CPU of a server that cannot keep up", () => {
     "At s, messages are published faster than the CPU can send them",
   );
 });
+
+it("counts the dropped end of a burst as missed", () => {
+  const text = source(
+    { server: "sendBuffer: 5, slowConsumer: drop", subscribers: "count: 10, processingTime: 1s" },
+    ["messages-delivered", "messages-missed"],
+  ).replace("rate: 1/s,", "rate: 100/s, from: 1s, maxOperations: 50,");
+  expect(resultOf(open(text)).metrics).toEqual({ "messages-delivered": 50, "messages-missed": 450 });
+});
+
+it("has no maximum latency without a delivery", () => {
+  const { metrics } = resultOf(open(source({ until: "500ms" }, ["delivery-latency max"])));
+  expect(metrics).toEqual({ "delivery-latency max": null });
+});
+
+it("counts the messages that wait for a stream's window as a backlog", () => {
+  const network = "latency: 1s, connections: { protocol: http2, streamWindow: 10kB }";
+  const run = createRun(
+    open(
+      source({
+        server: "valueSize: 10kB",
+        subscribers: "count: 1, timeout: 1h",
+        network,
+        until: "300s",
+      }).replace("timeout: 500ms", ""),
+    ),
+  );
+  run.advance();
+  const { summary, diagnosis } = run.result({ diagnoses: true });
+  expect(summary.title).toBe("Backlog is still growing at the end");
+  expect(diagnosis?.detail).toContain("`streamWindow`");
+});
+
+it("warns that polls ignore the request limit of a connection", () => {
+  const network = "connections: { protocol: http1.1, maxRequests: 1 }";
+  expect(warningsOf(open(source({ subscribers: "count: 1, method: polling", network })))).toContain(
+    '`maxRequests` does not apply to the polls and streams of "u".',
+  );
+});

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun, estimateCapacity, warningsOf } from "../../src/scenario/index.ts";
-import { open } from "../scenario/open.ts";
+import { open, resultOf } from "../scenario/open.ts";
 import { inserts, measure, runOf, scenarioText, uniform } from "./harness.ts";
 
 /** Every read costs exactly one page. */
@@ -206,4 +206,19 @@ run: { until: 2s }`),
     ).join();
   expect(warnings("engine: btree, dataSize: 1GB")).toContain("not those of `services.db.storage.dataSize`");
   expect(warnings("engine: btree")).not.toContain("resharding");
+});
+
+it("a full scan warms an empty cache that has room for the data", () => {
+  const { metrics } = resultOf(
+    open(`lightcone: 2
+title: Scans
+cluster: { nodes: 1, program: transactional, valueSize: 1kB, storage: { engine: hash, dataSize: 10MB, cacheSize: 1GB } }
+workload: { kind: transactions, style: rw-register, clients: 1, policy: {}, thinkTime: 1s, from: 1s, length: [1, 1], mix: { scan: 1 }, scan: { plan: full-scan } }
+faults: [{ at: 100ms, crash: n1, for: 100ms }]
+checks: []
+run: { until: 10s }
+metrics: [disk-bytes-read]
+`),
+  );
+  expect(metrics["disk-bytes-read"]).toBe(10_000_000);
 });

@@ -5,7 +5,7 @@ import { createRun, parseScenario, untriggeredSettings, warningsOf } from "../..
 import { RunData, createSession } from "../../src/session/index.ts";
 import { createWindow, reduceWindow } from "../../src/transport/congestion.ts";
 import { resolveOptions } from "../../src/transport/options.ts";
-import { open } from "../scenario/open.ts";
+import { open, resultOf } from "../scenario/open.ts";
 
 interface Setup {
   readonly connections: string;
@@ -546,4 +546,40 @@ test("closeOnTimeout is rejected with HTTP/1.1", () => {
   expect(() => open(textOf({ connections: "protocol: http1.1, closeOnTimeout: true" }))).toThrow(
     "does not apply to http1.1",
   );
+});
+
+test.each([
+  ["http2", 140, 180],
+  ["http3", 105, 111],
+])("a late packet delays other streams over %s only if they share its order", (protocol, least, most) => {
+  // 2% of the packets are 200 ms late, which adds 8 ms to an independent request and its response.
+  const text = textOf({
+    connections: `protocol: ${protocol}`,
+    clients: "c: { calls: s, rate: 100/s, until: 20s, mix: { read: 100 }, policy: {} }",
+    link: "reorder: 2%\n  reorderDelay: 200ms..200ms",
+  });
+  const { metrics } = resultOf(open(text, [["metrics", "[latency mean from 3s]"]]));
+  expect(metrics["latency mean from 3s"]).toBeGreaterThan(least);
+  expect(metrics["latency mean from 3s"]).toBeLessThan(most);
+});
+
+test("the diagnosis states no capacity for a store that handshakes overload", () => {
+  const text = textOf({
+    connections:
+      "protocol: http3, maxRequests: 1, maxConnections: 10000, maxStreams: 1, handshakeCpuTime: 10ms",
+    clients: "c: { calls: s, rate: 200/s, mix: { read: 100 }, policy: {} }",
+  });
+  const run = createRun(
+    open(
+      text
+        .replace(/s: \{ conc.*/u, "s: { program: single-node, nodes: 1 }")
+        .replace(", cpu-utilization", "")
+        .replace("until: 60s", "until: 10s"),
+    ),
+  );
+  run.advance();
+  const { bottleneck, detail } = run.result({ diagnoses: true }).diagnosis!;
+  expect(bottleneck).toMatchObject({ system: "s", kind: "cpu" });
+  expect(bottleneck).not.toHaveProperty("capacity");
+  expect(detail).toContain("handshakes needed");
 });

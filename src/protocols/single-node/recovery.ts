@@ -83,7 +83,7 @@ function startCopy(
   const id = ++state.copies;
   state.copy = { to, backup, waits: 2 };
   ctx.setTimer("transfer", Math.ceil(bytes / bytesPerUs), id);
-  ctx.afterRead(keys, isFull ? "full-scan" : "index").setTimer("read", 0, id);
+  ctx.afterRead(keys, isFull ? "full-scan" : "index", true).setTimer("read", 0, id);
 }
 
 export function onCopyTimer(state: SingleNodeState, id: number, ctx: Context): void {

@@ -7,6 +7,7 @@ export type ConnectionLimit =
   | "maxConnections"
   | "maxStreams"
   | "maxRequests"
+  | "streamWindow"
   | "connectionWindow"
   | "receiveBuffer"
   | "bandwidth"

@@ -13,7 +13,13 @@ export interface Device {
   /** See `Disk.put`. */
   put(cluster: Cluster, node: Node, key: string): void;
   /** See `Context.afterRead`. */
-  afterRead(cluster: Cluster, node: Node, keys: readonly string[], plan: Scan["plan"]): AfterRead;
+  afterRead(
+    cluster: Cluster,
+    node: Node,
+    keys: readonly string[],
+    plan: Scan["plan"],
+    isBackground: boolean,
+  ): AfterRead;
   /** Writes the log, and calls `scheduleSyncAfter` with the time at which that ends. Syncs stay in order. */
   sync(cluster: Cluster, node: Node, token: number, latencyUs: number): void;
   /** Handles an `io` event that the device has scheduled. */

@@ -126,6 +126,8 @@ export interface NodeState {
   busyUntilUs: number;
   /** The total CPU time of the events that the node has handled, in microseconds. */
   cpuUsedUs: number;
+  /** The CPU time of the handshakes that have reached the node, in microseconds. */
+  handshakeUs: number;
   /** The outages caused by active faults. */
   outages: readonly Outage[];
   /**
@@ -223,6 +225,7 @@ export class Node implements NodeState {
   costFactor = 1;
   busyUntilUs = 0;
   cpuUsedUs = 0;
+  handshakeUs = 0;
   outages: readonly Outage[] = [];
   unreadClockFaults: readonly number[] = NONE;
   backlog: WaitingEvent[] = NONE;
@@ -318,6 +321,7 @@ export function saveNode(node: Node): NodeState {
     costFactor: node.costFactor,
     busyUntilUs: node.busyUntilUs,
     cpuUsedUs: node.cpuUsedUs,
+    handshakeUs: node.handshakeUs,
     outages: node.outages,
     unreadClockFaults: node.unreadClockFaults,
     backlog: node.backlog.map((event) => ({ ...event })),
@@ -352,6 +356,7 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.costFactor = saved.costFactor;
   node.busyUntilUs = saved.busyUntilUs;
   node.cpuUsedUs = saved.cpuUsedUs;
+  node.handshakeUs = saved.handshakeUs;
   node.outages = saved.outages;
   node.unreadClockFaults = saved.unreadClockFaults;
   node.backlog = saved.backlog.map((event) => ({ ...event }));

@@ -80,10 +80,16 @@ export class NodeContext implements Context {
     return (this.#disk ??= new NodeDisk(this.#cluster, this.#node));
   }
 
-  afterRead(keys: string | readonly string[], plan?: Scan["plan"]): AfterRead {
+  afterRead(keys: string | readonly string[], plan?: Scan["plan"], isBackground = false): AfterRead {
     const node = this.#node;
     return (
-      node.device?.afterRead(this.#cluster, node, typeof keys === "string" ? [keys] : keys, plan) ?? this
+      node.device?.afterRead(
+        this.#cluster,
+        node,
+        typeof keys === "string" ? [keys] : keys,
+        plan,
+        isBackground,
+      ) ?? this
     );
   }
 

@@ -41,6 +41,8 @@ interface MaxMetric {
   readonly measure: string;
   /** Set if the measure is in microseconds. The metric is then in milliseconds. */
   readonly unit?: "ms" | undefined;
+  /** The counter of the events that the gauge measures. Without any, the metric has no value. */
+  readonly events?: string;
   /** Whether the gauge is the age of the oldest unfinished message, which also rises between events. */
   readonly isAge?: true;
   /** Whether the gauge accumulates over a run, as a counter does. */

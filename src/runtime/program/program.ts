@@ -303,8 +303,9 @@ export interface Context {
    * crash discards the call. Without an engine, or if all pages are cached, the result is this context.
    *
    * @param plan - Set if the keys are a range that is scanned. Default: each key is looked up.
+   * @param isBackground - Whether no client asked for the read, so that it does not count in the read amplification.
    */
-  afterRead(keys: string | readonly string[], plan?: Scan["plan"]): AfterRead;
+  afterRead(keys: string | readonly string[], plan?: Scan["plan"], isBackground?: boolean): AfterRead;
   /** Annotates the current event for display, metrics and key events. Examples of `kind` are `role` and `commit`. */
   annotate(kind: string, text: string, value?: number): void;
   /**

@@ -46,7 +46,10 @@ export function toMetric(declared: ProgramMetric): Metric {
     const metric: Metric = {
       ...fields,
       description: `${description} The value is exact, not sampled.`,
-      compute: (view) => inUnit(resultOf(view, measure)),
+      compute: (view) =>
+        declared.events !== undefined && spanOf(view).increase(declared.events) === 0
+          ? null
+          : inUnit(resultOf(view, measure)),
       ...(declared.isAge && { bounds: (value, view) => risingAgeBounds(value, view, measure) }),
     };
     return declared.isObserved ? censoredIfUnobserved(metric, measure) : metric;

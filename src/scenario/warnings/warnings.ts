@@ -282,14 +282,19 @@ function listedSpares(system: System, topology: Topology): string[] {
 }
 
 function sharedTransport({ name, program, settings, replicas }: System, topology: Topology): string[] {
-  const isShared =
-    (program.timing?.actors?.(settings.options) ?? 0) > replicas.length &&
-    linksOf(topology).some(([, link]) => valueAtPath(link, ["connections", "protocol"]) !== undefined);
-  return isShared
-    ? [
-        `The subscribers on each node of "${name!}" share one connection, with one handshake and one congestion window. Set \`acceptTime\` on the server for the CPU time of each subscriber's handshake, or add \`replicas\`.`,
-      ]
-    : [];
+  const count = program.timing?.actors?.(settings.options);
+  if (count === undefined) return [];
+  const links = linksOf(topology).filter(([path]) => path.at(-1) !== "clients");
+  const isSet = (key: string): boolean =>
+    links.some(([, link]) => valueAtPath(link, ["connections", key]) !== undefined);
+  return [
+    count > replicas.length &&
+      isSet("protocol") &&
+      `The subscribers on each node of "${name!}" share one connection, with one handshake and one congestion window. Set \`acceptTime\` on the server for the CPU time of each subscriber's handshake, or add \`replicas\`.`,
+    ...["maxConnections", "maxStreams", "maxRequests"]
+      .filter(isSet)
+      .map((key) => `\`${key}\` does not apply to the polls and streams of "${name!}".`),
+  ].filter((warning) => warning !== false);
 }
 
 function unmovedData({ settings, path }: System, { document }: Scenario): string[] {

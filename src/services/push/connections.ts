@@ -42,6 +42,8 @@ interface Connection extends Address {
   consumed: number;
   /** Whether a job for the connection is waiting or running. */
   hasJob: boolean;
+  /** Whether messages were skipped after the last one that was sent. */
+  hasGap: boolean;
   /** Whether a long poll has had to wait for a message. It then needs no replay log. */
   isHeld: boolean;
   /** Whether the subscriber has been silent since the last heartbeat. */
@@ -114,6 +116,7 @@ export function onSubscribe(state: PushServerState, node: NodeId, request: Subsc
     sent: 0,
     consumed: 0,
     hasJob: false,
+    hasGap: false,
     isHeld,
     isSilent: false,
   };
@@ -130,6 +133,11 @@ export function onConsumed(state: PushServerState, node: NodeId, message: Consum
   connection.isSilent = false;
   state.buffered -= Math.max(0, count - connection.consumed);
   connection.consumed = Math.max(count, connection.consumed);
+  if (!connection.hasGap || connection.hasJob || connection.consumed < connection.sent) return;
+  // No later message may follow to reveal the gap.
+  connection.hasGap = false;
+  send(state.outbox, node, pushOf(state, connection, connection.position, []), ctx);
+  connection.pushes++;
 }
 
 export function onClose(state: PushServerState, node: NodeId, address: Address): void {
@@ -221,7 +229,7 @@ function costUs(
 /** Advances a connection to the end of the log, and returns what to send to it, if anything. */
 function preparePush(state: PushServerState, connection: Connection, ctx: Context): Push | undefined {
   const { log, options } = state;
-  const { subscriber, id, pushes } = connection;
+  const { pushes } = connection;
   // A subscriber that comes from another replica can be ahead of this one.
   const end = Math.max(log.length, connection.position);
   let after = connection.position;
@@ -231,7 +239,8 @@ function preparePush(state: PushServerState, connection: Connection, ctx: Contex
     count = end - after;
   } else if (pushes > 0) {
     const free = (options.sendBuffer ?? Infinity) - (connection.sent - connection.consumed);
-    if (count > free) {
+    connection.hasGap = count > free;
+    if (connection.hasGap) {
       state.overflows++;
       state.triggered.sendBuffer = true;
       if (options.slowConsumer === "disconnect") return void close(state, connection, ctx);
@@ -245,7 +254,15 @@ function preparePush(state: PushServerState, connection: Connection, ctx: Contex
   if (pushes > 0 && count === 0) return undefined;
   if (state.slice.after !== after || state.slice.publishedUs.length !== count)
     state.slice = { after, publishedUs: count === 0 ? [] : valuesOf(log, after, after + count) };
-  const { publishedUs } = state.slice;
+  return pushOf(state, connection, after, state.slice.publishedUs);
+}
+
+function pushOf(
+  { options }: PushServerState,
+  { subscriber, id, pushes }: Connection,
+  after: number,
+  publishedUs: readonly number[],
+): Push {
   return {
     kind: "Push",
     subscriber,

@@ -39,7 +39,7 @@ export interface Subscribe extends Address {
   readonly resumes: boolean;
 }
 
-/** Consecutive messages for one subscriber. The first response to a request can be empty. */
+/** Consecutive messages for one subscriber. It can be empty if it is the first response, or marks a gap. */
 export interface Push extends Address {
   readonly kind: "Push";
   /** The number of earlier `Push` messages for the same request. */

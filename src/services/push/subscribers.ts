@@ -86,7 +86,7 @@ const subscribers: Program<SubscribersState, SubscriptionMessage | Packet, Subsc
         kind: "gauge",
         description: "subscribers that have yet to reconnect after a failure",
         role: "backlog",
-        cause: "subscribers cannot reconnect",
+        cause: "subscribers cannot connect or keep losing their connections",
       },
       "subscriber-lag": {
         kind: "gauge",
@@ -142,7 +142,7 @@ export const entry = createProgramEntry({
     ),
     counter(
       "messages-missed",
-      "Messages that subscribers will never get, because a send buffer was full, the replay log did not reach back, or they did not resume. A gap counts when its subscriber reaches the response after it.",
+      "Messages that subscribers will never get, because a send buffer was full, the replay log did not reach back, or they did not resume. A gap counts when its subscriber has processed the messages before it, or has reconnected.",
     ),
     counter("subscriber-requests", "Polls and connection attempts of subscribers."),
     counter("reconnects", "Connection attempts of subscribers after a failure, whether or not they succeed."),
@@ -161,8 +161,9 @@ export const entry = createProgramEntry({
       name: "delivery-latency max",
       kind: "max",
       measure: "delivery-latency",
+      events: "messages-delivered",
       unit: "ms",
-      description: "The longest delivery that ends in the time span, or 0 if none does.",
+      description: "The longest delivery that ends in the time span.",
     },
     {
       name: "connected-subscribers",

@@ -62,6 +62,33 @@ it("rejects a second repository for a store", () => {
   expect(() => start({ vault: "", faults: "", more })).toThrow('"db" already has "vault"');
 });
 
+it.each([
+  [
+    "a restart that serves nothing",
+    "{ at: 55500ms, crash: db1, for: 4700ms }, { at: 60400ms, crash: db1 }",
+    55_500,
+  ],
+  ["a stalled disk", "{ at: 50500ms, disk-stall: db1, for: 1h }, { at: 60400ms, crash: db1 }", 51_000],
+])("rto includes %s", (_, faults, startMs) => {
+  const { metrics } = run({
+    vault: "",
+    db: "nodes: 2",
+    faults: `${faults}, ${restore("60500ms", "target: db2")}`,
+  });
+  expect(metrics["rto"]).toBeCloseTo(61_000 - startMs, -3);
+});
+
+it("a backup does not count in the read amplification", () => {
+  const { metrics } = run({
+    vault: "fullInterval: 10s",
+    faults: "",
+    db: "nodes: 1, storage: { engine: hash, dataSize: 5MB, cacheSize: 0B }",
+    users: "calls: db, rate: 1/s, mix: { read: 100 }",
+    metrics: "read-amplification",
+  });
+  expect(metrics["read-amplification"]).toBe(1);
+});
+
 describe("a restore", () => {
   it("leaves the number of discarded writes unknown until it ends", () => {
     const { metrics, whyUnknown } = run({

@@ -31,6 +31,7 @@ import {
   type Note,
   type PlannedFault,
   type Sample,
+  positionGaps,
 } from "../../../runtime/index.ts";
 import {
   countInFlight,
@@ -1184,12 +1185,16 @@ function collectSystemEvidence(
       });
   });
   for (const [backlog, replicas] of positions) {
-    const gaps = taken.map((_, row) => {
-      const running = replicas.map((own) => own[row]!).filter((position) => position > 0);
-      return running.length === 0 ? 0 : Math.max(...running) - Math.min(...running);
-    });
-    for (const sums of [backlog, offGridOf(backlog)]) addTo(sums, gaps);
+    for (const sums of [backlog, offGridOf(backlog)]) addTo(sums, positionGaps(replicas));
   }
+  // The messages that a replica's connections hold back are part of its backlog.
+  taken.forEach(({ connectionQueues }, row) => {
+    for (const { from, length } of connectionQueues) {
+      if (!ids.has(from) || !nodes[from]!.isReplica) continue;
+      const { backlog } = byName.get(nameOf(nodes[from]!))!;
+      for (const sums of [backlog, offGridOf(backlog)]) sums[row]! += length;
+    }
+  });
   for (const [sums, columns] of summed) addTo(sums, samples.sumOf(columns, taken));
   for (const [sums, columns] of summedOffGrid) addTo(sums, samples.offGridSumOf(columns, taken));
   for (const system of byName.values()) {

@@ -11,7 +11,7 @@ import { roleChanges } from "./role-history.ts";
 
 /** The loss of a store's primary. Times are in microseconds. */
 interface Disaster {
-  /** When the primary stopped or lost its role. Undefined if it was still running when it was replaced. */
+  /** When the primary stopped serving. Undefined if it was still running when it was replaced. */
   readonly stoppedUs: number | undefined;
   /** When a primary with a higher term took over. Infinity if none has. */
   readonly replacedUs: number;
@@ -24,20 +24,57 @@ function disastersOf(view: RunView): Disaster[] {
   const { cluster, notes } = view.whole ?? view;
   const changes = roleChanges(notes).filter(({ node }) => cluster.nodes[node]?.program.store !== undefined);
   const disasters: Disaster[] = [];
+  const probes = probesOf(view);
   for (const own of Map.groupBy(changes, ({ node }) => cluster.nodes[node]!.spec.group).values()) {
     let primary: { node: NodeId; term: number; stoppedUs?: number } | undefined;
+    const stopsUs: number[] = [];
+    const add = (stoppedUs: number | undefined, replacedUs: number): void => {
+      const sinceUs = disasters.findLast((one) => one.replacedUs < replacedUs)?.replacedUs ?? 0;
+      disasters.push({
+        stoppedUs: stoppedUs && startOfOutage(probes, stopsUs, sinceUs, stoppedUs),
+        replacedUs,
+      });
+    };
     for (const { node, role, term, isUp, timeUs } of own) {
       const leads = isUp && isExclusiveLeadingRole(role);
-      if (leads && primary !== undefined && term > primary.term)
-        disasters.push({ stoppedUs: primary.stoppedUs, replacedUs: timeUs });
+      if (leads && primary !== undefined && term > primary.term) add(primary.stoppedUs, timeUs);
       if (leads && (primary === undefined || term > primary.term || node === primary.node))
         primary = { node, term };
-      else if (!leads && node === primary?.node) primary.stoppedUs ??= timeUs;
+      else if (!leads && node === primary?.node) stopsUs.push((primary.stoppedUs ??= timeUs));
     }
-    if (primary?.stoppedUs !== undefined)
-      disasters.push({ stoppedUs: primary.stoppedUs, replacedUs: Infinity });
+    if (primary?.stoppedUs !== undefined) add(primary.stoppedUs, Infinity);
   }
   return disasters.sort((a, b) => a.replacedUs - b.replacedUs || 0);
+}
+
+/** A request that waits this long without a response is part of an outage, µs. */
+const STALLED_US = 1_000_000;
+
+/**
+ * Returns the start of the outage in which a primary stopped for the last time, at `stoppedUs`. It is earlier if requests
+ * had already stopped succeeding, for example because of a stalled disk or a restart that served nothing.
+ *
+ * @param stopsUs - All times at which the store's primaries stopped, in order.
+ * @param sinceUs - The earliest possible result.
+ */
+function startOfOutage(
+  probes: readonly Operation[],
+  stopsUs: readonly number[],
+  sinceUs: number,
+  stoppedUs: number,
+): number {
+  const servedUs = probes.reduce(
+    (last, { type, invokeUs, completeUs }) =>
+      type === "ok" && invokeUs! <= stoppedUs ? Math.max(last, completeUs!) : last,
+    sinceUs,
+  );
+  const failed = probes.find(
+    ({ invokeUs, completeUs = Infinity }) =>
+      invokeUs! >= servedUs && Math.min(completeUs, invokeUs! + STALLED_US) < stoppedUs,
+  );
+  return failed === undefined
+    ? stoppedUs
+    : Math.min(failed.invokeUs!, stopsUs.find((us) => us >= servedUs) ?? stoppedUs);
 }
 
 /** Returns the times at which a node crashed whose disk can lose acknowledged writes. */

@@ -450,6 +450,11 @@ export function mayStartCold(nodes: readonly Node[], window: LoadWindow): boolea
   );
 }
 
+/** Returns whether a run's handshakes can have taken a noticeable part of the CPU time of some nodes in a window. */
+export function hasCostlyHandshakes(nodes: readonly Node[], { fromUs, toUs }: LoadWindow): boolean {
+  return mean(nodes.map(({ handshakeUs }) => handshakeUs)) >= MIN_SLOWDOWN * (toUs - fromUs);
+}
+
 /** Returns the time that `contention` adds to a service's work, as a multiple of its service time. */
 function contentionOf(nodes: readonly Node[], window: LoadWindow): number {
   const { contention } = nodes[0]!.spec.options as SlowdownOptions;

@@ -42,6 +42,7 @@ const LIMITS: Readonly<Record<ConnectionLimit, string>> = {
   maxConnections: "a free connection (`maxConnections`)",
   maxStreams: "a free stream (`maxStreams` on each of `maxConnections` connections)",
   maxRequests: "a new connection, because each one ends after `maxRequests`",
+  streamWindow: "flow-control credit (`streamWindow`)",
   connectionWindow: "flow-control credit (`connectionWindow`)",
   receiveBuffer: "flow-control credit (`receiveBuffer`)",
   bandwidth: "the link's `bandwidth`",

@@ -5,7 +5,14 @@
 import { mean, reachable, sum } from "../../../../base/index.ts";
 import type { ClientOptions, ClientState } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
-import { mayStartCold, flowThrough, slotUtilization, type Evidence, type Limit } from "./bottleneck.ts";
+import {
+  hasCostlyHandshakes,
+  mayStartCold,
+  flowThrough,
+  slotUtilization,
+  type Evidence,
+  type Limit,
+} from "./bottleneck.ts";
 import { isAsync, policiesOf, possibleCalls, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
@@ -62,6 +69,7 @@ export function measureDemand(
   const isMeasurable =
     own.throughput >= window.perSecond(MIN_COMPLETIONS) &&
     !mayStartCold(nodes, window) &&
+    !hasCostlyHandshakes(nodes, window) &&
     unfinishedRate(nodes, window) <= 2 * MARGIN * own.throughput &&
     // A request that has entered a service has used only a part of its CPU time.
     (kind !== "cpu" || Math.abs(inFlightGrowth(nodes, window)) <= MARGIN * own.throughput) &&

@@ -51,6 +51,7 @@ import {
   findLimit,
   findQueues,
   flowThrough,
+  hasCostlyHandshakes,
   inFlightBehind,
   isFailingFast,
   isSlotLimited,
@@ -2113,6 +2114,7 @@ function explain(
     load.limit.nodes.length < target.nodes.length
       ? `Its queue length ${tense("averages", "averaged")} ${formatNumber(mean(window.backlog(load.limit.nodes)))}.`
       : "",
+    isStopped ? "" : describeHandshakes(load.limit, window),
     isStopped ? "" : describeCopies(target, window, tense),
     isStopped ? "" : describeConflicts(target, window, tense),
     ...describeCircumstances(load.limit, evidence, tense),
@@ -2141,6 +2143,12 @@ function explain(
     ...common,
     loop: feedback.loop,
   };
+}
+
+function describeHandshakes({ kind, nodes }: Limit, window: LoadWindow): string {
+  return ["cpu", "cores", "work"].includes(kind) && hasCostlyHandshakes(nodes, window)
+    ? `During the run, handshakes needed ${formatTime(sum(nodes.map(({ handshakeUs }) => handshakeUs)))} of its CPU time.`
+    : "";
 }
 
 /** Returns a sentence with a leading space that names the sources of periodic calls toward a system, if there are any. */
@@ -2558,7 +2566,10 @@ function explainQueue(
   const [longest] = Object.entries(queue.nodes[0]!.program.metrics?.measures ?? {})
     .filter(([, { role }]) => role === "backlog")
     .sort(([a], [b]) => window.mean(queue.nodes, b) - window.mean(queue.nodes, a));
-  if (longest?.[1].cause !== undefined)
+  if (
+    longest?.[1].cause !== undefined &&
+    2 * window.mean(queue.nodes, longest[0]) >= mean(window.backlog(queue.nodes))
+  )
     return {
       headline: `At ${labelOf(queue, queue.nodes)}, ${longest[1].cause}`,
       detail: backlog + faults,

@@ -9,6 +9,7 @@ import {
   type NodeId,
   type Sample,
   type SystemCall,
+  positionGaps,
 } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { requestLog } from "../../request-log.ts";
@@ -297,9 +298,14 @@ export class LoadWindow {
     if (!this.has(nodes, "queue-length") && this.has(nodes, "queued"))
       return this.levels(nodes, [...queues, "queued"]);
     const ids = new Set(nodes.map(({ id }) => id));
+    const [position] = measures.find(([, { role }]) => role === "position") ?? [];
+    const gaps =
+      position === undefined ? [] : positionGaps(nodes.map((node) => this.levels([node], [position])));
     return this.levels(nodes, queues).map(
       (level, row) =>
-        level + sum(Array.from(this.samples[row]!.cpuQueues, ([id, length]) => (ids.has(id) ? length : 0))),
+        level +
+        (gaps[row] ?? 0) +
+        sum(Array.from(this.samples[row]!.cpuQueues, ([id, length]) => (ids.has(id) ? length : 0))),
     );
   }
 
