@@ -13,7 +13,7 @@ const anyName = new RegExp(
 const PARTITIONED_DATA = /\b(?:streams?|shards?|topics?|Kafka|DynamoDB)\b/i;
 
 /** Names that start with a term but mean something else. */
-const PRODUCT_FEATURE = /^quorum queue/i;
+const OTHER_MEANING = /^(?:quorum queue|primary key)/i;
 
 /** A segment of text: either plain text or a glossary term. */
 export type Piece = string | { readonly text: string; readonly term: Term };
@@ -35,7 +35,7 @@ export function findTerms(text: string, known: Set<Term>, lesson = text): Piece[
   let from = 0;
   for (const { 0: found, index } of text.matchAll(anyName)) {
     if (/^partition/i.test(found) && PARTITIONED_DATA.test(lesson)) continue;
-    if (PRODUCT_FEATURE.test(text.slice(index))) continue;
+    if (OTHER_MEANING.test(text.slice(index))) continue;
     const term = termNamed(found) ?? termNamed(found.replace(/s$/i, ""));
     if (term === undefined || known.has(term)) continue;
     known.add(term);

@@ -148,7 +148,7 @@ export const terms: readonly Term[] = [
     lesson: "consistency/cp-partition",
   },
   {
-    names: ["sequential consistency", "sequentially consistent", "sequential"],
+    names: ["sequential consistency", "sequentially consistent"],
     description:
       "All operations appear to execute in one total order that preserves each client's order. That order need not match real time, so reads can be stale.",
     lesson: "consistency/follower-reads",

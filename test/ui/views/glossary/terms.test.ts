@@ -52,9 +52,12 @@ test.each([
   expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.term.names[0]))).toEqual(names);
 });
 
-test('does not explain "quorum" in the name of a product feature', () => {
-  expect(findTerms("It proposes quorum queues.", new Set())).toEqual(["It proposes quorum queues."]);
-});
+test.each(["It proposes quorum queues.", "It has a primary key.", "It uses sequential writes."])(
+  "does not explain a word that has another meaning: %s",
+  (text) => {
+    expect(findTerms(text, new Set())).toEqual([text]);
+  },
+);
 
 test('does not explain "sync" as a disk flush, because it also names synchronous replication', () => {
   const pieces = findTerms("With sync, it waits for both backups to call fsync.", new Set());
