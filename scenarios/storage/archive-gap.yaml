@@ -36,7 +36,7 @@ claims:
 lesson: ./archive-gap.md
 next: storage/standby-region
 view:
-  result: "{discarded-writes} orders lost, RPO {rpo}"
+  result: "Lost the last {rpo} of orders"
   figure:
     kind: time-series
     title: Orders, by the time at which they were placed

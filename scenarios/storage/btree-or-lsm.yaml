@@ -43,6 +43,7 @@ predict:
   explanation: "The LSM tree writes more bytes, but in a few large operations. This disk is short of operations, not bandwidth."
 claims:
   - { description: "The B-tree keeps the disk more than 85% busy with fewer than 400 updates per second.", expect: "metric(disk-utilization) > 85% and metric(goodput) < 400/s and metric(write-amplification) < 9" }
+  - { description: "A B-tree update takes about 2.5 disk operations.", expect: "metric(disk-reads) + metric(disk-writes) > 2.4 * metric(operations-ok) and metric(disk-reads) + metric(disk-writes) < 2.6 * metric(operations-ok)" }
   - { description: "The LSM tree handles more than 1,100 updates per second, although it writes each byte more than 12 times.", with: { storage: { engine: lsm, dataSize: 1GB, cacheSize: 4MB, keyOrder: numeric, memtableSize: 500kB } }, expect: "metric(goodput) > 1100/s and metric(write-amplification) > 12" }
   - { description: "A B-tree serves more than 500 scans per second.", with: { clients.users.scan: { length: 100 }, mix: { scan: 100 } }, expect: "metric(goodput) > 500/s" }
   - { description: "An LSM tree reads every level, and serves fewer than 300 scans per second.", with: { clients.users.scan: { length: 100 }, mix: { scan: 100 }, storage: { engine: lsm, dataSize: 1GB, cacheSize: 4MB, keyOrder: numeric, memtableSize: 500kB } }, expect: "metric(goodput) < 300/s" }
@@ -53,9 +54,9 @@ view:
   result: "Goodput {goodput}, disk {disk-utilization} busy"
   figure:
     kind: time-series
-    title: Goodput
+    title: Goodput of random updates
     series: [goodput]
-    interval: 500ms
+    interval: 1s
     variants:
       - { name: B-tree }
       - { name: LSM tree, with: { storage: { engine: lsm, dataSize: 1GB, cacheSize: 4MB, keyOrder: numeric, memtableSize: 500kB } } }

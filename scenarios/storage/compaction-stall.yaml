@@ -35,10 +35,11 @@ claims:
 lesson: ./compaction-stall.md
 next: storage/archive-gap
 view:
-  result: "{elections from 3s} elections without a failure"
+  result: "{elections from 3s} elections started"
   figure:
     kind: time-series
     title: Time in which writes are stalled
     series: [write-stall of db]
     interval: 1s
-    annotations: [elected as New leader]
+    from: 3s
+    annotations: [elected as Election won]

@@ -27,7 +27,7 @@ params:
   restore: { path: "faults[0].at", choices: [16s, 25s], label: time of the restore }
   archive: { path: services.vault.options.archiveInterval, choices: [1s], label: log archiving }
 checks: [linearizable: invalid]
-metrics: [time-to-erase]
+metrics: [resurrected-keys, time-to-erase]
 predict:
   question: "The profile was deleted at 12 s. At 16 s, the database is restored from its latest backup. What does support read afterward?"
   at: 15s
@@ -41,4 +41,6 @@ claims:
   - { description: "With log archiving, the restore replays the delete.", with: { archive: 1s }, expect: "result(support, 2) == none" }
 lesson: ./erased-user-returns.md
 next: network/cold-connections
-view: { figure: { kind: history, lanes: [user, support], from: 11s, to: 20s } }
+view:
+  result: "Erased profiles back: {resurrected-keys}"
+  figure: { kind: history, lanes: [vault, user, support], annotations: [backup as backup], from: 9s, to: 20s }
