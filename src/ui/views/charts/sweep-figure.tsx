@@ -44,13 +44,13 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
   if (error !== undefined) return <p role="alert">The figure cannot be computed: {error}</p>;
   const { metrics, seeds, jobs } = sweep;
   const isProportion = units?.[metrics[0]!] === "1 or 0";
-  const plainUnit = displayUnitOf(metrics[0]!, 0).suffix === "%" ? "fraction" : "total";
+  const isPercent = isProportion || displayUnitOf(metrics[0]!, 0).suffix === "%";
   const unit = isProportion
     ? "% of runs"
-    : (units?.[metrics[0]!]?.replace("per s", "req/s").replace(/^$/, plainUnit) ?? "");
+    : (units?.[metrics[0]!]?.replace("per s", "req/s").replace(/^$/, isPercent ? "%" : "total") ?? "");
   const title = figure.title ?? capitalize(metrics.join(", "));
   const estimates = estimateFigure(sweep, isHidden ? [] : rows);
-  const format = (value: number): string => formatValue(isProportion ? 100 * value : value);
+  const format = (value: number): string => formatValue(isPercent ? 100 * value : value);
   const textOf = (value: number | undefined): string => (value === undefined ? "–" : format(value));
   const band = y === undefined && seeds > 1 ? "; band: 95% confidence interval" : "";
   const note = isHidden
@@ -97,7 +97,7 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
       isContinuous={isNumericAxis(labels)}
       limits={Object.entries(isHidden ? {} : (figure.limits ?? {})).map(([label, value]) => ({
         label,
-        value: isProportion ? value / 100 : value,
+        value: isPercent ? value / 100 : value,
       }))}
       top={isProportion ? 1 : undefined}
       description={selected < 0 ? "none" : `${labels[selected]}: ${readings.join(", ")}`}
