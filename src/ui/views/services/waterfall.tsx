@@ -77,7 +77,7 @@ function formatAttemptOutcome(
   abandonedUs: number,
   isOver: boolean,
 ): string {
-  if (isLost) return "is lost";
+  if (isLost) return "never receives the request";
   if (respondedUs === undefined) return isOver ? "never responds" : "has not responded yet";
   const verb = result === "ok" ? "responds" : result === "fail" || result === "info" ? "fails" : result;
   const late =
