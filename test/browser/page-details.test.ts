@@ -296,3 +296,17 @@ browserTest(
     await screenshot(page, "page-projector-diagram");
   },
 );
+
+browserTest("projector mode shows the waterfall of an operation in the history", async ({ openPage }) => {
+  const { page } = await openPage("#/run/network/cold-connections?at=5s");
+  await waitForRun(page);
+  await selectFromMenu(page, "Projector mode");
+  await page.getByRole("tab", { name: "History" }).click();
+  const inspector = page.getByRole("complementary", { name: "Inspector" });
+  expect(await inspector.count()).toBe(0);
+  await page.getByTitle("Go to completion").first().click();
+  await inspector.getByText("Steps", { exact: true }).click();
+  await inspector.getByRole("list", { name: "Steps" }).getByText("TLS handshake").waitFor();
+  await page.keyboard.press("Escape");
+  await inspector.waitFor({ state: "detached" });
+});

@@ -9,6 +9,7 @@ import { ZoomTools } from "../../views/diagram/zoom-tools.tsx";
 import { Inspector } from "../../views/inspector/inspector.tsx";
 import { useIsPhone, useIsTall } from "../../shared/browser/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { useSelection } from "../../run/state/selection-store.ts";
 import { setView, useIsHidden, useView } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { handlePageKeys } from "../../views/playback/keys.ts";
@@ -41,7 +42,10 @@ export function RunTab(): ReactNode {
   const isPhone = useIsPhone();
   const isViewTall = useView((state) => state.isViewTall);
   const hasViews = !useIsHidden("views") && hasRun;
-  const hasInspector = !useIsHidden("details") && hasRun && !isProjector;
+  const isHistory = useView((state) => state.tab === "history");
+  const hasSelection = useSelection((state) => state.selection.kind !== "none");
+  // On a projector, the inspector takes space only to show the details of an operation from the history.
+  const hasInspector = !useIsHidden("details") && hasRun && (!isProjector || (isHistory && hasSelection));
   // A cluster's topology stays above the other views, if both fit.
   const isStacked = !hasServices && !isPhone && (isTall || !isProjector);
   return (
