@@ -23,8 +23,14 @@ predict:
 claims:
   - { description: "With a new connection for each request, a request takes about 600 ms.", expect: "metric(latency p50) > 590ms and metric(latency p50) < 610ms" }
   - { description: "With one reused connection, a request takes about 100 ms.", with: { network.connections: { protocol: http1.1, tls: 1.2 } }, expect: "metric(latency p50) > 99ms and metric(latency p50) < 103ms and metric(handshakes) == 1" }
-  - { description: "After 3 s without traffic, a request on the open connection takes about 300 ms.", with: { network.connections: { protocol: http1.1, tls: 1.2 }, clients.phone.thinkTime: 3s }, expect: "metric(latency p50) > 295ms and metric(latency p50) < 305ms and metric(handshakes) == 1" }
+  - { description: "After 3 s without traffic, a request on the open connection takes about 300 ms.", with: { network.connections: { protocol: http1.1, tls: 1.2 }, clients.phone.thinkTime: 3s, view.figure.interval: 4s }, expect: "metric(latency p50) > 295ms and metric(latency p50) < 305ms and metric(handshakes) == 1" }
   - { description: "With TLS 1.3, a new connection saves one round trip.", with: { network.connections.tls: 1.3 }, expect: "metric(latency p50) > 490ms and metric(latency p50) < 510ms" }
+  - description: With a DNS lookup before each connection, a request takes about 700 ms.
+    with:
+      services.dns: { program: registry, records: { api: api }, ttl: 100ms }
+      clients.phone.discovery: dns
+      network.links: [{ between: [phone, dns], connections: {} }]
+    expect: metric(latency p50) > 690ms and metric(latency p50) < 710ms
 lesson: ./cold-connections.md
 next: network/head-of-line-blocking
 view:
