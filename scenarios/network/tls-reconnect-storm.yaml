@@ -34,7 +34,7 @@ claims:
 lesson: ./tls-reconnect-storm.md
 next: pairs/cap
 view:
-  result: "{goodput from 20s} after the restart"
+  result: "Successful requests after the restart: {goodput from 20s}"
   figure:
     kind: time-series
     title: Successful requests
