@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createRun, estimateCapacity, warningsOf } from "../../src/scenario/index.ts";
+import { createRun, estimateCapacity, parseScenario, warningsOf } from "../../src/scenario/index.ts";
 import { open, resultOf } from "../scenario/open.ts";
 import { inserts, measure, runOf, scenarioText, uniform } from "./harness.ts";
 
@@ -221,4 +221,17 @@ metrics: [disk-bytes-read]
 `),
   );
   expect(metrics["disk-bytes-read"]).toBe(10_000_000);
+});
+
+it("an invalid scan does not make the workload's checks unknown", () => {
+  const source = `lightcone: 2
+title: Scan
+cluster: { nodes: 1, program: transactional }
+workload: { kind: transactions, style: rw-register, clients: [a], script: [{ at: 1s, client: a, txn: [[scan, k9, k1]] }] }
+checks: [serializable]
+run: { until: 3s }
+`;
+  expect(parseScenario(source, "scan.yaml")).toMatchObject({
+    error: [{ problem: expect.stringContaining("a scan requires") as string }],
+  });
 });

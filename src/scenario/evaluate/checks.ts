@@ -181,7 +181,7 @@ type CheckEntry = string | Readonly<Record<string, "valid" | "invalid">>;
  */
 export function expandChecks(
   wanted: readonly CheckEntry[] | undefined,
-  /** The programs of the systems. Empty if the systems could not be parsed. */
+  /** The programs of the systems. Empty if the systems or the workloads could not be parsed. */
   running: readonly Program[],
   /** The kinds of workload in the scenario. */
   kinds: readonly string[],

@@ -44,7 +44,7 @@ export function resolveNames(
   const defaultCheckKinds = groupsWithDefaultChecks(nodes.systems, nodes.groups).map(({ kind }) => kind);
   const checks = expandChecks(
     sections.checks,
-    running,
+    nodes.areClientsKnown ? running : [],
     kinds,
     defaultCheckKinds,
     defaultEndpointChecks(nodes.systems),

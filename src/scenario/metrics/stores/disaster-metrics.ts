@@ -69,8 +69,8 @@ function startOfOutage(
     sinceUs,
   );
   const failed = probes.find(
-    ({ invokeUs, completeUs = Infinity }) =>
-      invokeUs! >= servedUs && Math.min(completeUs, invokeUs! + STALLED_US) < stoppedUs,
+    ({ type, invokeUs, completeUs = Infinity }) =>
+      type !== "ok" && invokeUs! >= servedUs && Math.min(completeUs, invokeUs! + STALLED_US) < stoppedUs,
   );
   return failed === undefined
     ? stoppedUs
