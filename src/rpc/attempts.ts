@@ -273,7 +273,8 @@ export function closeAttempt(
   else if (attempt.lookupSinceUs !== undefined) countNoReplica(caller, call);
   if (attempt.number > 0) {
     selectorOf(caller, call)?.release(call, attempt.node);
-    ctx.endAttempt?.(attempt.node, call, attempt.number);
+    if (result !== "unused" || options.awaitsCanceled !== true)
+      ctx.endAttempt?.(attempt.node, call, attempt.number, result === "timeout" && options.isProbe !== true);
   }
   if (attempt.span !== NO_SPAN) ctx.endSpan(attempt.span, spanErrorOf(result));
   if (attempt.traced !== undefined) traceBulkhead(caller, call, attempt, spanErrorOf(result));

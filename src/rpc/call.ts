@@ -82,6 +82,8 @@ export interface EdgeOptions {
   readonly isProbe?: boolean | undefined;
   /** Whether a redirect ends the call with `no-leader`, because the program itself keeps track of the leader. */
   readonly returnsRedirects?: boolean | undefined;
+  /** Whether the program still uses the response to a canceled call, so that its HTTP stream must stay open. */
+  readonly awaitsCanceled?: boolean | undefined;
   /** Set if the edge looks up the nodes of `to` in a registry. */
   readonly resolver?: ResolverOptions | undefined;
 }

@@ -1,5 +1,5 @@
 /** Matches responses to attempts, and follows redirects. */
-import { errorInfo, NO_SPAN, type ClientResponse, type NodeId } from "../runtime/index.ts";
+import { errorInfo, isSuccess, NO_SPAN, type ClientResponse, type NodeId } from "../runtime/index.ts";
 import {
   admit,
   closeAttempt,
@@ -13,7 +13,6 @@ import { edgeOf, openAttempts, retriesOf, selectorOf, type Attempt, type Call, t
 import { recordSuccess } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
 import { setLeaderHint } from "./target.ts";
-import { isSuccess } from "./wire.ts";
 
 /** The maximum number of consecutive redirects that a call follows. The limit breaks redirect loops. */
 const MAX_HOPS = 2;

@@ -113,8 +113,3 @@ export function outcomeOf(
   if (error !== undefined) return "error";
   return response?.isDegraded === true ? "degraded" : "ok";
 }
-
-/** Returns true for a response without an error, including a `cas` whose comparison failed. */
-export function isSuccess({ outcome, error }: ClientResponse): boolean {
-  return outcome === "ok" || (outcome === "fail" && error === undefined);
-}

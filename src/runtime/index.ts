@@ -85,9 +85,11 @@ export type {
 export {
   hasServices,
   isLoad,
+  isSuccess,
   isProbe,
   isRetry,
   wasHeld,
+  countEvent,
   measureNode,
   positionGaps,
   stepAt,
@@ -108,6 +110,12 @@ export * from "./node/sync-queue.ts";
 export { isUnitFactor } from "./faults/outages.ts";
 export { explainSkippedFault } from "./faults/skipped-faults.ts";
 export { defaultResult, type TrackedGauge } from "./recording/gauges.ts";
-export { DEEP_CHECK_KEY, healthCheckOf, HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";
+export {
+  DEEP_CHECK_KEY,
+  healthCheckOf,
+  HEARTBEAT,
+  isHeartbeat,
+  type HeartbeatReply,
+} from "./program/heartbeat.ts";
 export { completeSettings, currentOptions, partsOfSettings, valueOfPart } from "./node/settings.ts";
 export type { SettingPart } from "./program/capabilities.ts";

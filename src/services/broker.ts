@@ -98,7 +98,12 @@ const SINGLE_ATTEMPT = callPolicy.parse({});
  * heartbeats.
  */
 export function consumerEdges(consumers: readonly ConsumerOptions[], ctx: Context): EdgeOptions[] {
-  const common = { target: "random", ordinal: ctx.index, returnsRedirects: true } as const;
+  const common = {
+    target: "random",
+    ordinal: ctx.index,
+    returnsRedirects: true,
+    awaitsCanceled: true,
+  } as const;
   return [
     ...consumers.map(({ consumer: to, policy = SINGLE_ATTEMPT }) => ({ ...common, to, policy })),
     { ...common, to: undefined, policy: SINGLE_ATTEMPT, isProbe: true },

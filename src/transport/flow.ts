@@ -183,11 +183,11 @@ export class Sender {
       // On a slow link, the flight's other segments are acknowledged one by one until the last has arrived.
       if (cluster.nodes[this.#to]!.status === "up")
         endOf(connection, this.#from).silentSinceUs = Math.max(nowUs, flight.lastArrivalUs);
+      const { bandwidth, latency } = cluster.network.stateOf(this.#from, this.#to).spec;
+      const sentUs =
+        bandwidth === undefined ? nowUs - flight.rttUs : Math.round(flight.lastArrivalUs - meanUs(latency));
       for (const end of connection.ends)
-        end.activeUs = Math.max(
-          end.activeUs,
-          end.node === this.#from ? nowUs - flight.rttUs : flight.receivedUs,
-        );
+        end.activeUs = Math.max(end.activeUs, end.node === this.#from ? sentUs : flight.lastArrivalUs);
       this.#detectLosses(flight.lastReceived);
       const canGrow = flight.usesWindow && flight.end > flow.recoverySegments;
       const limit = Math.max(flow.window.cwnd, this.#maxWindow());
@@ -274,7 +274,7 @@ export class Sender {
     const { cwnd, ssthresh } = flow.window;
     const usesWindow =
       wasLimited || flow.isWindowLimited || (cwnd < ssthresh && 2 * flow.inFlightBytes > cwnd);
-    const { rttUs, receivedUs } = path;
+    const { rttUs } = path;
     enqueue(flow.flights, {
       end: flow.segments,
       lastReceived,
@@ -282,7 +282,6 @@ export class Sender {
       frames,
       usesWindow,
       rttUs,
-      receivedUs,
       lastArrivalUs: flow.arrivalUs,
     });
     flow.ackUs = Math.max(flow.ackUs, cluster.nowUs + rttUs);
@@ -440,7 +439,6 @@ export class Sender {
     const { network, nowUs } = cluster;
     const receivedUs = sampleArrivalUs(link, this.#from, this.#to);
     return {
-      receivedUs,
       rttUs: receivedUs + sampleArrivalUs(link, this.#to, this.#from) - 2 * nowUs,
       isCut: isCut(cluster, connection, this.#from),
       isLossy: network.stateOf(this.#from, this.#to).loss > 0 || network.isFiltered(connection),
@@ -478,7 +476,6 @@ export class Sender {
 
 /** The network conditions for one flight. */
 interface Path {
-  readonly receivedUs: number;
   readonly rttUs: number;
   readonly isCut: boolean;
   readonly isLossy: boolean;

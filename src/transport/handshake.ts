@@ -20,10 +20,7 @@ export function dial(link: Link, client: NodeId, server: NodeId): Socket {
   const isResumed =
     state.tickets.get(client)?.has(issuerOf(link, server)) === true && options.resumption !== "none";
   state.counts.handshakes++;
-  if (isResumed) {
-    state.counts.resumptions++;
-    cluster.network.triggered.add("resumption").add("resumptionCpuTime");
-  }
+  if (isResumed) cluster.network.triggered.add("resumption").add("resumptionCpuTime");
   const socket: Socket = {
     id: ++state.lastId,
     client,
@@ -31,6 +28,7 @@ export function dial(link: Link, client: NodeId, server: NodeId): Socket {
     flows: [createFlow(options), createFlow(options)],
     streams: new Set(),
     handshake: roundTripsOf(link, isResumed),
+    isResumed,
     losses: 0,
     openedUs: cluster.nowUs,
     idleSinceUs: cluster.nowUs,
@@ -139,6 +137,7 @@ export function onReply(link: Link, socket: Socket): void {
   else {
     for (const node of [client, server]) new Sender(link, socket, node).start();
     socket.idleSinceUs = link.cluster.nowUs;
+    if (socket.isResumed) state.counts.resumptions++;
     if (options.resumption !== "none")
       state.tickets.set(client, (state.tickets.get(client) ?? new Set<string>()).add(issuerOf(link, server)));
   }

@@ -6,10 +6,13 @@ import { addToGroup } from "../base/index.ts";
 import {
   awaitAcknowledgment,
   closeConnection,
+  countEvent,
   EventKind,
   extraOf,
   dropUnsent,
   isCut,
+  isHeartbeat,
+  isSuccess,
   NO_SPAN,
   peerEnd,
   transmit,
@@ -43,7 +46,8 @@ export function send(link: Link, from: NodeId, unsent: UnsentMessage): void {
   const [sender, receiver] = [cluster.nodes[from]!.spec, cluster.nodes[to]!.spec];
   // A replica that forwards a request to another one may never see the response.
   const isInternal = sender.kind === receiver.kind && sender.group === receiver.group;
-  if (options.protocol !== "tcp" && !isInternal) {
+  // Heartbeats do not wait for a stream, and their sender accepts a response at any time.
+  if (options.protocol !== "tcp" && !isInternal && !isHeartbeat(message)) {
     if (message.kind === "Request" && openStream(link, from, unsent as Stream["request"])) return;
     if (message.kind === "Response" && respond(link, from, to, unsent)) return;
     if (message.kind === "Cancel") {
@@ -100,6 +104,8 @@ const RECEIVED: readonly Stream["status"][] = ["sent", "answered", "abandoned"];
 function respond(link: Link, server: NodeId, client: NodeId, response: UnsentMessage): boolean {
   const stream = findStream(link, client, response.message as ClientReply);
   if (stream?.status === "abandoned") {
+    if (stream.hasTimedOut === true && isSuccess(response.message as ClientReply))
+      countEvent(link.cluster, client, "late");
     dropUnsent(link.cluster, server, client, response);
     forget(link, stream);
     return true;
@@ -323,7 +329,7 @@ export function onDelivered(link: Link, from: NodeId, message: Message): void {
 }
 
 /** Ends a stream whose client no longer waits for the response. */
-export function abandon(link: Link, client: NodeId, attempt: Attempt): void {
+export function abandon(link: Link, client: NodeId, attempt: Attempt, hasTimedOut: boolean): void {
   const { cluster, connection, options, pair } = link;
   const stream = findStream(link, client, attempt);
   if (stream === undefined || stream.status === "abandoned") return;
@@ -332,7 +338,7 @@ export function abandon(link: Link, client: NodeId, attempt: Attempt): void {
   const isHttp1 = options.protocol === "http1.1";
   enterPhase(link, stream, undefined, "canceled");
   // The stream of a request that reaches the server is remembered, so that its response can be dropped.
-  if (status === "sent") stream.status = "abandoned";
+  if (status === "sent") Object.assign(stream, { status: "abandoned", hasTimedOut });
   else forget(link, stream);
   if (status === "waiting" || status === "refused") dropUnsent(cluster, client, server, stream.request);
   if (status === "waiting") {

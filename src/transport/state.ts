@@ -70,6 +70,7 @@ export interface Socket {
   readonly streams: Set<number>;
   /** The remaining round trips of the handshake. */
   readonly handshake: RoundTrip[];
+  readonly isResumed: boolean;
   /** Consecutive losses of a handshake packet. */
   losses: number;
   readonly openedUs: number;
@@ -103,6 +104,8 @@ export interface Stream {
   status: "waiting" | "refused" | "sending" | "sent" | "answered" | "abandoned";
   /** Whether the server has received its request. */
   isReceived?: true;
+  /** Whether it was abandoned because of a timeout. */
+  hasTimedOut?: boolean;
   /** Whether its request makes the server send `GOAWAY`. */
   isLast: boolean;
   /** The span of its current phase. */
@@ -175,8 +178,7 @@ export interface Flight {
   readonly frames: readonly (readonly [transfer: number, bytes: number])[];
   readonly usesWindow: boolean;
   readonly rttUs: number;
-  /** The arrival time of its first segment. */
-  readonly receivedUs: number;
+  /** The arrival time of its last segment. */
   readonly lastArrivalUs: number;
 }
 

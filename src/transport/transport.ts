@@ -113,9 +113,9 @@ export function createTransport(cluster: Cluster): Transport {
       state.orphans.delete(node);
       for (const [id, { server }] of state.computing) if (server === node) state.computing.delete(id);
     },
-    endAttempt(node, peer, { session, id }, attempt) {
+    endAttempt(node, peer, { session, id }, attempt, hasTimedOut) {
       const link = linkOf(cluster.connections!.at(node, peer));
-      if (link !== undefined) abandon(link, node, { session, id, attempt });
+      if (link !== undefined) abandon(link, node, { session, id, attempt }, hasTimedOut);
     },
     finishHandshake(token) {
       const { server, client, extra } = state.computing.get(token)!;

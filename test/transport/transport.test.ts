@@ -583,3 +583,58 @@ test("the diagnosis states no capacity for a store that handshakes overload", ()
   expect(bottleneck).not.toHaveProperty("capacity");
   expect(detail).toContain("handshakes needed");
 });
+
+describe.each(["http1.1", "http2", "http3"])("%s gives the result of plain connections", (protocol) => {
+  const WORKER = "w: { serviceTime: 10ms }";
+  test.each([
+    [
+      "for a stream",
+      `s: { program: stream, consumerGroups: { g: { consumer: w } } }, ${WORKER}`,
+      "",
+      "requests of w",
+    ],
+    [
+      "for a queue whose delivery expires",
+      `s: { program: queue, consumer: w, visibilityTimeout: 1s }, ${WORKER}`,
+      "{ at: 5s, pause: w, for: 2s }",
+      "requests of w",
+    ],
+    ["for late responses", "s: { concurrency: 100, serviceTime: 2s }", "", "late-responses"],
+  ])("%s", (_, services, faults, metric) => {
+    const measure = (connections: string): number =>
+      resultOf(
+        open(`lightcone: 2
+title: T
+services: { ${services} }
+clients: { c: { calls: s, rate: 5/s, arrivals: constant, until: 10s, mix: { write: 1 }, policy: { timeout: 1s } } }
+network: { connections: { ${connections} } }
+faults: [${faults}]
+run: { until: 20s }
+metrics: [${metric}]
+`),
+      ).metrics[metric]!;
+    expect([measure(""), measure(`protocol: ${protocol}`)]).toEqual([49, 49]);
+  });
+});
+
+test("a replica that is scaled down finishes sending its responses", () => {
+  const { errors } = simulate({
+    connections: "protocol: http1.1",
+    server: "replicas: 2, maxReplicas: 2, serviceTime: 0, responseSize: 1MB, terminationGracePeriod: 30s",
+    link: "bandwidth: 1MB/s",
+    at: burst(8),
+    faults: "{ at: 1s, scale: s, to: 1 }",
+  });
+  expect(errors).toEqual(new Array<string>(8).fill("ok"));
+});
+
+test("a server that is down resumes no session", () => {
+  const connections = "protocol: http2, tls: 1.3, resumption: tickets";
+  const { metrics } = simulate({ connections, at: [0, 2000], faults: "{ at: 1s, crash: s }" });
+  expect(metrics).toMatchObject({ handshakes: 2, "handshakes-resumed": 0 });
+});
+
+test("a connection is not idle while a slow link carries its data", () => {
+  const setup = { server: "serviceTime: 0, responseSize: 100kB", link: "bandwidth: 10kB/s" };
+  expect(simulate({ ...setup, connections: "protocol: tcp, idleTimeout: 1s" }).errors).toEqual(["ok"]);
+});

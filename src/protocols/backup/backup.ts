@@ -25,7 +25,7 @@ import {
 } from "./messages.ts";
 import { backupCalls, backupOptions, backupProblems, type BackupOptions } from "./options.ts";
 
-/** The delay before an unconfirmed `Restore` is sent again, in microseconds. It doubles up to the maximum. */
+/** The delay before an unconfirmed `Restore` is sent again, in microseconds. For a standby, it doubles up to the maximum. */
 const RETRANSMIT_US = 1_000_000;
 const MAX_RETRANSMIT_US = 60_000_000;
 const CELL = "repository";
@@ -249,11 +249,13 @@ function restore(
   const { source, pointInTime } = state.options;
   if (!ctx.resolve(source).includes(to)) return `${ctx.nameOf(to)} is not a node of "${source}"`;
   state.observed.hasRestored = true;
+  const earlier = state.pending?.command;
   const plan = load(state, to, pointInTime, command, ctx);
   if (!plan.ok) {
     ctx.annotate("restore", `cannot restore: ${plan.error}`);
     return `the restore failed: ${plan.error}`;
   }
+  ctx.reportCommand(earlier, "a later restore replaced it", true);
   const { log, endsAtGap } = plan.value;
   const timeUs = valueAt(log.entries, log.length - 1)?.timeUs ?? 0;
   const end = `${formatInstant(timeUs)}${endsAtGap ? ", where the archive has a gap" : ""}`;
@@ -310,7 +312,7 @@ function load(
 function sendRestore({ pending }: BackupState, ctx: Context): void {
   ctx.send(pending!.to, pending!.message);
   ctx.setTimer("retransmit", pending!.delayUs);
-  pending!.delayUs = Math.min(MAX_RETRANSMIT_US, 2 * pending!.delayUs);
+  if (pending!.command === undefined) pending!.delayUs = Math.min(MAX_RETRANSMIT_US, 2 * pending!.delayUs);
 }
 
 function onRestoreReply(state: BackupState, { id, status }: RestoreReply, ctx: Context): void {

@@ -25,7 +25,7 @@ export interface ConnectionQueue {
 export interface Transport {
   /** The number of sockets, streams and messages that it holds, for the memory limit. */
   readonly size: number;
-  /** The numbers of handshakes that clients have started, and of those that resumed a TLS session. */
+  /** The numbers of handshakes that clients have started, and of those that have completed and resumed a TLS session. */
   readonly counts: { readonly handshakes: number; readonly resumptions: number };
   send(connection: Connection, from: NodeId, unsent: UnsentMessage): void;
   /** Handles a signal of the kind `transport`. */
@@ -38,7 +38,13 @@ export interface Transport {
   onClose(connection: Connection, node: NodeId): void;
   onCrash(node: NodeId): void;
   /** See `Context.endAttempt`. */
-  endAttempt(node: NodeId, peer: NodeId, call: Pick<ClientRequest, "session" | "id">, attempt: number): void;
+  endAttempt(
+    node: NodeId,
+    peer: NodeId,
+    call: Pick<ClientRequest, "session" | "id">,
+    attempt: number,
+    hasTimedOut: boolean,
+  ): void;
   /** See `Context.finishHandshake`. */
   finishHandshake(token: number): void;
   /** Returns the messages that have no delivery event yet. */

@@ -181,9 +181,13 @@ export class Control {
     return gaugeReader(node.program, "queued")(node, this.#cluster.nowUs);
   }
 
-  /** Returns the number of requests that a node has received and not finished. */
+  /** Returns the number of requests that a node has received and not finished, or whose response it is still sending. */
   inFlight(id: NodeId): number {
-    return this.measure(id, ["in-flight"])[0]! + this.#cluster.nodes[id]!.cpuRequests;
+    const { nodes, connections } = this.#cluster;
+    const responses = Array.from(connections?.transport?.unsent() ?? []).filter(
+      ([from, , { message }]) => from === id && message.kind === "Response",
+    );
+    return this.measure(id, ["in-flight"])[0]! + nodes[id]!.cpuRequests + responses.length;
   }
 
   /** Returns those of the named nodes that are reachable. */

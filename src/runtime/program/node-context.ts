@@ -185,8 +185,13 @@ export class NodeContext implements Context {
     return closeAfterTimeout(this.#cluster, this.self, peer);
   }
 
-  endAttempt(peer: NodeId, call: Pick<ClientRequest, "session" | "id">, attempt: number): void {
-    this.#cluster.connections?.transport?.endAttempt(this.self, peer, call, attempt);
+  endAttempt(
+    peer: NodeId,
+    call: Pick<ClientRequest, "session" | "id">,
+    attempt: number,
+    hasTimedOut: boolean,
+  ): void {
+    this.#cluster.connections?.transport?.endAttempt(this.self, peer, call, attempt, hasTimedOut);
   }
 
   finishHandshake(token: number): void {

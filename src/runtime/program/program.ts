@@ -251,9 +251,15 @@ export interface Context {
   closeAfterTimeout?(peer: NodeId): boolean;
   /**
    * Reports that the caller no longer waits for an attempt. If its response has not arrived, HTTP/1.1 closes its
-   * connection, and HTTP/2 and HTTP/3 reset its stream.
+   * connection, and HTTP/2 and HTTP/3 reset its stream. If it `hasTimedOut`, a successful response that is dropped for
+   * that reason counts in the node's measure `late`.
    */
-  endAttempt?(peer: NodeId, call: Pick<ClientRequest, "session" | "id">, attempt: number): void;
+  endAttempt?(
+    peer: NodeId,
+    call: Pick<ClientRequest, "session" | "id">,
+    attempt: number,
+    hasTimedOut: boolean,
+  ): void;
   /** Reports that the work that `NetworkCapability.onHandshake` started is done. */
   finishHandshake?(token: number): void;
   /** Closes the connection to `peer`, if there is one, so that the next message dials again. `onDisconnect` is not called. */

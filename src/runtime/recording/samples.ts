@@ -13,7 +13,7 @@ import type { Network } from "../network/network.ts";
 import type { ConnectionQueue, Transport } from "../network/transport.ts";
 import { diskBacklogUs, diskBusyUntilUs } from "../node/disk.ts";
 import type { Node } from "../node/node.ts";
-import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/program.ts";
+import type { ClientRequest, ClientResponse, Message, NodeId, ReceiverTime } from "../program/program.ts";
 import type { Measure } from "../program/program-view.ts";
 import { groupReplicas, measureProgress, type ReplicaProgress } from "../program/replication-progress.ts";
 
@@ -701,6 +701,11 @@ export function isProbe({ f }: Pick<ClientRequest, "f">): boolean {
   return f === "check" || f === "heartbeat";
 }
 
+/** Returns true for a response without an error, including a `cas` whose comparison failed. */
+export function isSuccess({ outcome, error }: ClientResponse): boolean {
+  return outcome === "ok" || (outcome === "fail" && error === undefined);
+}
+
 /**
  * Returns true for a request that counts as load. Probes do not, because they continue after traffic has moved away
  * from a node. Neither do retransmissions, which add no work.
@@ -795,6 +800,21 @@ export function withoutRecounting(node: Node, nowUs: number, deliver: () => void
   addToTotals(node, ({ whilePaused }, index) =>
     whilePaused === "arrivals" || whilePaused === "retries" ? before[index]! - after[index]! : 0,
   );
+}
+
+/** Adds 1 to a counter of a node's program, if it has one, for an event that the program cannot see. */
+export function countEvent(
+  {
+    nodes,
+    samples,
+    nowUs,
+  }: { readonly nodes: readonly Node[]; readonly samples: Samples; readonly nowUs: number },
+  id: NodeId,
+  counter: string,
+): void {
+  const measure = nodes[id]!.program.metrics?.measures[counter];
+  samples.beforeChange(id, nowUs);
+  addToTotals(nodes[id]!, (one) => Number(one === measure));
 }
 
 function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => number): void {

@@ -78,6 +78,16 @@ it.each([
   expect(metrics["rto"]).toBeCloseTo(61_000 - startMs, -3);
 });
 
+it("rto is unknown if the old primary ends the outage during the restore", () => {
+  const faults = `{ at: 50500ms, crash: db1, for: 12s }, ${restore("60500ms", "target: db2")}`;
+  const { whyUnknown } = run({
+    vault: "archiveInterval: 1s, replayBandwidth: 1kB/s",
+    db: "nodes: 2",
+    faults,
+  });
+  expect(whyUnknown?.["rto"]).toContain("the old primary came back");
+});
+
 it("a backup does not count in the read amplification", () => {
   const { metrics } = run({
     vault: "fullInterval: 10s",

@@ -15,6 +15,8 @@ interface Disaster {
   readonly stoppedUs: number | undefined;
   /** When a primary with a higher term took over. Infinity if none has. */
   readonly replacedUs: number;
+  /** Whether the primary was down when a restore began, and took its role back before the restore ended. */
+  readonly hasReturned: boolean;
 }
 
 const NO_DISASTER = "no store lost its primary to a restore or failover";
@@ -25,19 +27,25 @@ function disastersOf(view: RunView): Disaster[] {
   const changes = roleChanges(notes).filter(({ node }) => cluster.nodes[node]?.program.store !== undefined);
   const disasters: Disaster[] = [];
   const probes = probesOf(view);
+  const restoresUs = notes.filter(({ kind }) => kind === "restore").map(({ timeUs }) => timeUs);
   for (const own of Map.groupBy(changes, ({ node }) => cluster.nodes[node]!.spec.group).values()) {
     let primary: { node: NodeId; term: number; stoppedUs?: number } | undefined;
     const stopsUs: number[] = [];
+    let hasReturned = false;
     const add = (stoppedUs: number | undefined, replacedUs: number): void => {
       const sinceUs = disasters.findLast((one) => one.replacedUs < replacedUs)?.replacedUs ?? 0;
       disasters.push({
         stoppedUs: stoppedUs && startOfOutage(probes, stopsUs, sinceUs, stoppedUs),
         replacedUs,
+        hasReturned,
       });
+      hasReturned = false;
     };
     for (const { node, role, term, isUp, timeUs } of own) {
       const leads = isUp && isExclusiveLeadingRole(role);
       if (leads && primary !== undefined && term > primary.term) add(primary.stoppedUs, timeUs);
+      if (leads && node === primary?.node && term === primary.term)
+        hasReturned ||= restoresUs.some((us) => us >= (primary!.stoppedUs ?? Infinity) && us <= timeUs);
       if (leads && (primary === undefined || term > primary.term || node === primary.node))
         primary = { node, term };
       else if (!leads && node === primary?.node) stopsUs.push((primary.stoppedUs ??= timeUs));
@@ -149,7 +157,9 @@ function probesOf({ operations }: RunView): readonly Operation[] {
 function whyNoRto(view: RunView): string | undefined {
   const [disasters, probes] = [disastersOf(view), probesOf(view)];
   if (disasters.length === 0) return NO_DISASTER;
-  for (const { stoppedUs = Infinity, replacedUs } of disasters) {
+  for (const { stoppedUs = Infinity, replacedUs, hasReturned } of disasters) {
+    if (hasReturned && stoppedUs === Infinity)
+      return "the old primary came back before the restore ended, so the restore did not end the outage";
     if (probes.some((one) => one.type === "ok" && one.invokeUs! > stoppedUs && one.completeUs! < replacedUs))
       return "requests succeeded while a store had no primary, for example at a queue or another shard, so they do not show when it recovered. Select clients that depend on it";
     if (replacedUs < Infinity && probes.every(({ completeUs = Infinity }) => completeUs < replacedUs))
