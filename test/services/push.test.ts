@@ -371,3 +371,30 @@ it("warns that polls ignore the request limit of a connection", () => {
     '`maxRequests` does not apply to the polls and streams of "u".',
   );
 });
+
+it("a subscriber that times out escapes a cut of the established connections", () =>
+  expectMetrics(
+    {
+      subscribers: "count: 1, method: polling, pollInterval: 1s, timeout: 2s",
+      network: "latency: 10ms, connections: { timeout: 15min }",
+      faults: "{ at: 5s, cut: [s, u], connections: established }",
+      until: "30.5s",
+    },
+    { reconnects: 1, "connected-subscribers": 1 },
+  ));
+
+it("a system does not recover while its only subscriber is offline", () => {
+  const setup = { subscribers: "count: 1, timeout: 1s", server: "heartbeatInterval: 1s", until: "100s" };
+  const { recovery } = resultOf(open(source({ ...setup, faults: "{ at: 10s, isolate: u1 }" })));
+  expect(recovery?.kind).toBe("not-recovered");
+});
+
+it.each([
+  ["200ms", "No bottleneck at this load"],
+  ["2s", "At u, messages arrive faster than the subscribers process them"],
+])("the diagnosis blames pollers that need %s per message only if they are saturated", (time, headline) => {
+  const subscribers = `count: 10, method: polling, pollInterval: 20s, processingTime: ${time}`;
+  const run = createRun(open(source({ subscribers, until: "200s" })));
+  run.advance();
+  expect(run.result({ diagnoses: true }).diagnosis?.headline).toBe(headline);
+});

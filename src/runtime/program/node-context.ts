@@ -185,6 +185,17 @@ export class NodeContext implements Context {
     return closeAfterTimeout(this.#cluster, this.self, peer);
   }
 
+  redial(peer: NodeId): void {
+    const { connections, network, nowUs } = this.#cluster;
+    const connection = connections?.at(this.self, peer);
+    if (
+      connection !== undefined &&
+      network.blocks(connection) &&
+      !network.blocks({ ...connection, openedUs: nowUs })
+    )
+      this.closeConnection(peer);
+  }
+
   endAttempt(
     peer: NodeId,
     call: Pick<ClientRequest, "session" | "id">,

@@ -246,6 +246,11 @@ export interface Measure {
   /** For a backlog that can have only one cause, a clause that states it, such as "the CPU is saturated". */
   readonly cause?: string;
   /**
+   * For a backlog that arrives in batches, the gauge with the busy fraction of those who process it. The diagnosis
+   * ignores the backlog unless they are saturated.
+   */
+  readonly utilization?: string;
+  /**
    * If this counter belongs to a queue, a stream or a cache, the category under which the run's summary reports its
    * value. If omitted, the summary does not report the counter.
    *

@@ -250,6 +250,11 @@ export interface Context {
    */
   closeAfterTimeout?(peer: NodeId): boolean;
   /**
+   * For a program whose actors would each dial a connection of their own. Closes the connection to `peer` if a fault
+   * blocks it but would not block a new one. `onDisconnect` is not called.
+   */
+  redial?(peer: NodeId): void;
+  /**
    * Reports that the caller no longer waits for an attempt. If its response has not arrived, HTTP/1.1 closes its
    * connection, and HTTP/2 and HTTP/3 reset its stream. If it `hasTimedOut`, a successful response that is dropped for
    * that reason counts in the node's measure `late`.

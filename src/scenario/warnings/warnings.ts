@@ -290,7 +290,7 @@ function sharedTransport({ name, program, settings, replicas }: System, topology
   return [
     count > replicas.length &&
       isSet("protocol") &&
-      `The subscribers on each node of "${name!}" share one connection, with one handshake and one congestion window. Set \`acceptTime\` on the server for the CPU time of each subscriber's handshake, or add \`replicas\`.`,
+      `The subscribers on each node of "${name!}" share one connection, with one handshake, one congestion window and one \`streamWindow\`. Set \`acceptTime\` on the server for the CPU time of each subscriber's handshake, or add \`replicas\`.`,
     ...["maxConnections", "maxStreams", "maxRequests"]
       .filter(isSet)
       .map((key) => `\`${key}\` does not apply to the polls and streams of "${name!}".`),

@@ -2,7 +2,7 @@
 import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
 import { retryBackoffUs } from "../../rpc/index.ts";
 import { NO_NODE, type Context, type NodeId } from "../../runtime/index.ts";
-import { isStreaming, send, type Outbox, type Push, type SubscriptionMessage } from "./messages.ts";
+import { flush, isStreaming, send, type Outbox, type Push, type SubscriptionMessage } from "./messages.ts";
 import { resolveReconnect, type Reconnect, type SubscribersOptions } from "./options.ts";
 
 interface Subscriber {
@@ -49,6 +49,10 @@ export interface SubscribersState {
   delivered: number;
   /** The messages that have arrived in order and are not processed yet. */
   unprocessed: number;
+  /** The number of subscribers that have such messages. */
+  busy: number;
+  /** Since when a failure has left no subscriber connected. */
+  offlineSinceUs: number | undefined;
   missed: number;
   requests: number;
   reconnects: number;
@@ -102,6 +106,8 @@ export function createSubscribers(options: SubscribersOptions, ctx: Context): Su
     reconnecting: 0,
     delivered: 0,
     unprocessed: 0,
+    busy: 0,
+    offlineSinceUs: undefined,
     missed: 0,
     requests: 0,
     reconnects: 0,
@@ -144,6 +150,8 @@ export function onTimer(state: SubscribersState, name: string, ctx: Context, ind
     ctx.setTimer(name, one.deadlineUs - ctx.monotonicTime(), index);
   else {
     send(state.outbox, one.server, { kind: "Close", subscriber: index, id: one.id }, ctx);
+    flush(state.outbox, ctx);
+    ctx.redial?.(one.server);
     fail(state, one, ctx);
   }
 }
@@ -191,6 +199,7 @@ function onPush(state: SubscribersState, one: Subscriber, push: Push, ctx: Conte
   if (push.index > one.pushes) (one.early ??= new Map()).set(push.index, push);
   if (push.index !== one.pushes) return;
   setStatus(state, one, "connected");
+  state.offlineSinceUs = undefined;
   one.backoffs = 0;
   one.heartbeatUs = push.heartbeatUs;
   if (isStreaming(state.options.method)) extendDeadline(state, one, ctx);
@@ -248,6 +257,7 @@ function deliver(state: SubscribersState, one: Subscriber, ctx: Context): void {
 }
 
 function addUnprocessed(state: SubscribersState, one: Subscriber, count: number): void {
+  state.busy += Math.sign(one.unprocessed + count) - Math.sign(one.unprocessed);
   one.unprocessed += count;
   state.unprocessed += count;
 }
@@ -285,6 +295,7 @@ function fail(state: SubscribersState, one: Subscriber, ctx: Context): void {
   one.current = one.inbox = one.early = undefined;
   addUnprocessed(state, one, -one.unprocessed);
   setStatus(state, one, "reconnecting");
+  if (state.connected === 0) state.offlineSinceUs ??= ctx.monotonicTime();
   state.failures++;
   if (wasConnected && backoffFrom === "attempt") return ctx.setTimer("request", 0, one.index);
   one.backoffUs = retryBackoffUs(retry, ++one.backoffs, false, one.backoffUs, ctx.random(), 0);

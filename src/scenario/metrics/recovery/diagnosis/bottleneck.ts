@@ -13,6 +13,7 @@ import {
   policiesOf,
   possibleCalls,
   ratio,
+  SATURATED,
   type Component,
   type LoadWindow,
   type Wait,
@@ -82,8 +83,6 @@ export interface Evidence {
   readonly closingSettings: readonly string[];
 }
 
-/** A resource is saturated if it is in use, or has a queue, for this fraction of the time. */
-export const SATURATED = 0.9;
 /**
  * Callers with few slots cannot keep a dependency fully busy. From this utilization, it is still the bottleneck if it
  * could not serve the load that those callers hold back.

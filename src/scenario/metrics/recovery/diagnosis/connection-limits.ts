@@ -1,9 +1,9 @@
 /** Finds connections whose own limits hold messages back while the systems behind them are idle. */
 import { fifoLength, formatNumber, pluralize, reachable, sum } from "../../../../base/index.ts";
 import type { Cluster, ConnectionLimit, NodeId } from "../../../../runtime/index.ts";
-import { busyDevice, findQueues, LONG_QUEUE, SATURATED, type Evidence } from "./bottleneck.ts";
+import { busyDevice, findQueues, LONG_QUEUE, type Evidence } from "./bottleneck.ts";
 import type { Diagnosis } from "./diagnosis.ts";
-import type { Component, LoadWindow } from "./load-window.ts";
+import { SATURATED, type Component, type LoadWindow } from "./load-window.ts";
 
 const MIN_UNSENT = 20;
 

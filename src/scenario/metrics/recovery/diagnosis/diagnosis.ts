@@ -501,7 +501,7 @@ function examinePart(
     hasLoadEnded: hasPending && endUs < untilUs,
     hasDeadlock: deadlock !== undefined,
     loss: cluster.spec.network.defaults.loss,
-    closingSettings: ["idleTimeout", "keepalive", "timeout"].filter((one) =>
+    closingSettings: ["idleTimeout", "keepalive", "timeout", "maxRequests"].filter((one) =>
       cluster.network.triggered.has(one),
     ),
   });

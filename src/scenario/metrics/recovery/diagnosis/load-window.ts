@@ -149,6 +149,8 @@ export function seriesOf(cluster: Cluster, { nodes }: Component): RequestSeries[
 }
 
 const MIN_SAMPLES = 5;
+/** A resource is saturated if it is in use, or has a queue, for this fraction of the time. */
+export const SATURATED = 0.9;
 
 type Call = Partial<SystemCall> & Pick<SystemCall, "system">;
 
@@ -293,7 +295,12 @@ export class LoadWindow {
   /** Returns the number of waiting requests or messages in each sample, in all of the queues of a system's nodes. */
   backlog(nodes: readonly Node[]): number[] {
     const measures = Object.entries(nodes[0]!.program.metrics?.measures ?? {});
-    const queues = measures.flatMap(([name, { role }]) => (role === "backlog" ? name : []));
+    const queues = measures.flatMap(([name, { role, utilization }]) =>
+      role === "backlog" &&
+      (utilization === undefined || nodes.some((node) => this.mean([node], utilization) >= SATURATED))
+        ? name
+        : [],
+    );
     // `queued` is the only measure of the requests that a paused store or cache holds. It includes the CPU queue.
     if (!this.has(nodes, "queue-length") && this.has(nodes, "queued"))
       return this.levels(nodes, [...queues, "queued"]);
