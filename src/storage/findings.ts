@@ -1,12 +1,12 @@
 /** What a run's summary says about its storage engines. */
-import { formatNumber, formatTime } from "../base/index.ts";
+import { formatNumber, formatPercent, formatTime } from "../base/index.ts";
 import { diskOf, type Cluster, type Node } from "../runtime/index.ts";
 
 /** Deferred work is reported if it is more than this fraction of the work that was done. */
 export const MAX_DEFERRED = 0.1;
 
-/** The utilization above which a rise in write amplification is likely to saturate a disk. */
-const BUSY = 0.5;
+/** The utilization above which a rise in write amplification can saturate a disk. Its I/O can grow tenfold. */
+const BUSY = 0.1;
 
 /** For each byte of an update, the merges of a hash index read two more and write one more. */
 const MERGE_AMPLIFICATION = 4;
@@ -80,7 +80,7 @@ export function findStorageProblems(cluster: Cluster, nowUs: number): StorageFin
           compactions > 0 &&
           busyUs > BUSY * nowUs &&
           written < live &&
-          `the disk of ${name} is over ${100 * BUSY}% busy, and its compactions may still grow, because the run wrote less than its ${formatMegabytes(live)} of data`,
+          `the disk of ${name} is ${formatPercent(busyUs / nowUs, 0)} busy, and its compactions may still grow, because the run wrote less than its ${formatMegabytes(live)} of data`,
       ),
     ],
   };

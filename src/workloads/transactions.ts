@@ -52,7 +52,7 @@ const scanStep = z
   ])
   .refine(
     ([, from, to]) => keysBetween(from, to).length > 0,
-    `a scan requires a first and a last key with the same prefix, such as k1 and k9, and at most ${MAX_SCAN_LENGTH} keys`,
+    `a scan requires a first and a last key with the same prefix, in ascending order, such as k1 and k9, and at most ${MAX_SCAN_LENGTH} keys`,
   );
 const readStep = z.tuple([z.literal("r"), name]);
 const writeStep = z.tuple([z.enum(["append", "w"]), name, z.union([z.string(), z.number()])]);

@@ -235,3 +235,15 @@ run: { until: 3s }
     error: [{ problem: expect.stringContaining("a scan requires") as string }],
   });
 });
+
+it("a full scan without an engine gets a warning", () => {
+  const scenario = open(`lightcone: 2
+title: Scan
+cluster: { nodes: 1, program: transactional }
+workload: { kind: transactions, style: rw-register, clients: [a], script: [{ at: 1s, client: a, txn: [[scan, k1, k9, { plan: full-scan }]] }] }
+run: { until: 3s }
+`);
+  expect(warningsOf(scenario)).toContain(
+    "`plan: full-scan` has no effect: it requires a store with `storage`.",
+  );
+});

@@ -120,6 +120,10 @@ export const backup: Program<BackupState, BackupMessage, BackupOptions> = {
   },
   recovery: {
     isRestoring: ({ pending }) => pending?.command !== undefined,
+    restorable(state) {
+      const repository = repositoryOf(state);
+      return planRestore(repository, undefined, true).ok ? repository.source : undefined;
+    },
     countdowns: ({ pending }) => (pending?.command === undefined ? [] : [{ name: "restore", elapsedUs: 0 }]),
   },
   display: {

@@ -144,6 +144,8 @@ export interface RecoveryCapability<S, O> {
   orderedBacklog?(state: S): readonly { readonly key: string; readonly atUs: number }[];
   /** Returns whether the node sends or receives a restore that has not finished. */
   isRestoring?(state: S): boolean;
+  /** For a backup repository, returns the node whose data it could restore. */
+  restorable?(state: S): NodeId | undefined;
   /** Returns the problems of a whole system that the outcomes of requests do not show, for the run's summary. */
   shortfalls?(system: FinalSystem<S, O>): { readonly title: string; readonly detail: string }[];
   /** Returns the pool or lock that holds up most of the node's waiting requests, if there is one. */

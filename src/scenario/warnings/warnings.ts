@@ -87,6 +87,7 @@ export function warningsOf(
       ...unmovedData(system, scenario),
       ...sharedTransport(system, topology),
     ]),
+    ...unusedScanPlans(topology),
     ...restartWarnings(topology),
     ...batchWarnings(topology),
     ...coldKeyWarnings(topology),
@@ -295,6 +296,17 @@ function sharedTransport({ name, program, settings, replicas }: System, topology
       .filter(isSet)
       .map((key) => `\`${key}\` does not apply to the polls and streams of "${name!}".`),
   ].filter((warning) => warning !== false);
+}
+
+function unusedScanPlans({ scenario: { document }, systems }: Topology): string[] {
+  const hasPlan = (value: unknown): boolean =>
+    typeof value === "object" &&
+    value !== null &&
+    (valueAtPath(value, ["plan"]) === "full-scan" || Object.values(value).some(hasPlan));
+  return systems.every(({ settings }) => settings.storage === undefined) &&
+    hasPlan([document.workload, document.clients])
+    ? ["`plan: full-scan` has no effect: it requires a store with `storage`."]
+    : [];
 }
 
 function unmovedData({ settings, path }: System, { document }: Scenario): string[] {

@@ -106,7 +106,8 @@ describe("a restore", () => {
       faults: disaster,
     });
     expect(metrics["discarded-writes"]).toBeNull();
-    expect(whyUnknown?.["discarded-writes"]).toContain("a restore has not finished");
+    expect(whyUnknown?.["discarded-writes"]).toContain("a restore has not begun or finished");
+    expect(run({ vault: "", faults: destroy("55500ms") }).metrics["discarded-writes"]).toBeNull();
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import { isUnusedShard, type Node } from "../../../runtime/index.ts";
+import { isUnusedShard, NO_NODE, type Node } from "../../../runtime/index.ts";
 import { hasUnstoredWrites } from "../../topology/reachability.ts";
 import { historyMismatchOf, isResharded } from "../../topology/stores.ts";
 import type { Metric, RunView } from "../metric.ts";
@@ -47,23 +47,28 @@ export function unknownIfUninspected(
     ...metric,
     description: `${metric.description} Unknown instead of 0 if a store has no running node at the end.`,
     compute(view) {
-      if (isRestoring(view)) return null;
+      if (awaitsRestore(view)) return null;
       const count = metric.compute(view);
       return count === 0 && whyUninspected(view) !== undefined ? null : count;
     },
     whyUnknown(view) {
-      if (isRestoring(view))
-        return "a restore has not finished, so it is not known what it brings back. Increase run.until";
+      if (awaitsRestore(view))
+        return "a restore has not begun or finished, so it is not known what it brings back";
       const reason = whyUninspected(view);
       return reason !== undefined && (metric.compute(view) ?? 0) === 0 ? reason : undefined;
     },
   };
 }
 
-function isRestoring({ cluster }: RunView): boolean {
-  return cluster.nodes.some(
-    ({ program, state }) => state !== undefined && program.recovery?.isRestoring?.(state),
-  );
+/** Returns whether a restore is running, or a destroyed store can still be restored. */
+function awaitsRestore({ cluster: { nodes } }: RunView): boolean {
+  return nodes.some(({ program: { recovery }, state }) => {
+    if (state === undefined) return false;
+    const source = nodes[recovery?.restorable?.(state) ?? NO_NODE];
+    const isDestroyed =
+      source?.state !== undefined && source.program.replication?.roleOf?.(source.state)?.role === "offline";
+    return isDestroyed || recovery?.isRestoring?.(state) === true;
+  });
 }
 
 /**
