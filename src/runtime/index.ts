@@ -89,9 +89,8 @@ export {
   isProbe,
   isRetry,
   wasHeld,
-  countEvent,
+  addToTotals,
   measureNode,
-  positionGaps,
   stepAt,
   type Sample,
 } from "./recording/samples.ts";

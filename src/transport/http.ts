@@ -4,9 +4,9 @@
  */
 import { addToGroup } from "../base/index.ts";
 import {
+  addToTotals,
   awaitAcknowledgment,
   closeConnection,
-  countEvent,
   EventKind,
   extraOf,
   dropUnsent,
@@ -104,8 +104,7 @@ const RECEIVED: readonly Stream["status"][] = ["sent", "answered", "abandoned"];
 function respond(link: Link, server: NodeId, client: NodeId, response: UnsentMessage): boolean {
   const stream = findStream(link, client, response.message as ClientReply);
   if (stream?.status === "abandoned") {
-    if (stream.hasTimedOut === true && isSuccess(response.message as ClientReply))
-      countEvent(link.cluster, client, "late");
+    if (stream.hasTimedOut === true && isSuccess(response.message as ClientReply)) countLate(link, client);
     dropUnsent(link.cluster, server, client, response);
     forget(link, stream);
     return true;
@@ -115,6 +114,13 @@ function respond(link: Link, server: NodeId, client: NodeId, response: UnsentMes
   enterPhase(link, stream, "receive response");
   new Sender(link, link.pair.sockets.get(stream.socket!)!, server).write(response, stream.id);
   return true;
+}
+
+/** Counts a late response at a caller whose program never sees it. */
+function countLate({ cluster }: Link, client: NodeId): void {
+  const node = cluster.nodes[client]!;
+  cluster.samples.beforeChange(client, cluster.nowUs);
+  addToTotals(node, (measure) => Number(measure === node.program.metrics!.measures["late"]));
 }
 
 /** Returns whether a message answers a request whose connection has closed. A server does not dial its caller. */

@@ -133,6 +133,11 @@ export function createTransport(cluster: Cluster): Transport {
           yield [client, nodes[nodes[0] === client ? 1 : 0], request];
       }
     },
+    countResponses(node) {
+      return Array.from(this.unsent()).filter(
+        ([from, , { message }]) => from === node && message.kind === "Response",
+      ).length;
+    },
     queues: () =>
       Array.from(state.congested).flatMap((id) => {
         const queues = state.pairs.has(id) ? queuesOf(state.pairs.get(id)!) : [];

@@ -49,6 +49,8 @@ export interface Transport {
   finishHandshake(token: number): void;
   /** Returns the messages that have no delivery event yet. */
   unsent(): Iterable<readonly [from: NodeId, to: NodeId, unsent: UnsentMessage]>;
+  /** Returns the number of responses that a node is still sending. */
+  countResponses(node: NodeId): number;
   /** Returns the queues that are not empty. */
   queues(): ConnectionQueue[];
   checkpoint(): unknown;

@@ -184,10 +184,8 @@ export class Control {
   /** Returns the number of requests that a node has received and not finished, or whose response it is still sending. */
   inFlight(id: NodeId): number {
     const { nodes, connections } = this.#cluster;
-    const responses = Array.from(connections?.transport?.unsent() ?? []).filter(
-      ([from, , { message }]) => from === id && message.kind === "Response",
-    );
-    return this.measure(id, ["in-flight"])[0]! + nodes[id]!.cpuRequests + responses.length;
+    const sending = connections?.transport?.countResponses(id) ?? 0;
+    return this.measure(id, ["in-flight"])[0]! + nodes[id]!.cpuRequests + sending;
   }
 
   /** Returns those of the named nodes that are reachable. */

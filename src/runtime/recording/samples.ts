@@ -686,14 +686,6 @@ export function gaugeReader(program: Node["program"], name: string): NodeReader 
       : measure.of(node.state, nowUs) + (measure.whilePaused === "requests" ? (node.held?.count ?? 0) : 0);
 }
 
-/** Returns the backlog in each sample, given each replica's samples of a measure with the role `position`. */
-export function positionGaps(replicas: readonly (readonly number[])[]): number[] {
-  return replicas[0]!.map((_, row) => {
-    const running = replicas.map((own) => own[row]!).filter((position) => position > 0);
-    return running.length === 0 ? 0 : Math.max(...running) - Math.min(...running);
-  });
-}
-
 /**
  * Returns true for a heartbeat or a shallow health check, which concerns the receiving node and not its data.
  */
@@ -802,22 +794,8 @@ export function withoutRecounting(node: Node, nowUs: number, deliver: () => void
   );
 }
 
-/** Adds 1 to a counter of a node's program, if it has one, for an event that the program cannot see. */
-export function countEvent(
-  {
-    nodes,
-    samples,
-    nowUs,
-  }: { readonly nodes: readonly Node[]; readonly samples: Samples; readonly nowUs: number },
-  id: NodeId,
-  counter: string,
-): void {
-  const measure = nodes[id]!.program.metrics?.measures[counter];
-  samples.beforeChange(id, nowUs);
-  addToTotals(nodes[id]!, (one) => Number(one === measure));
-}
-
-function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => number): void {
+/** Adds to the counters of a node's program, for work that the program cannot see. */
+export function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => number): void {
   node.pastTotals = Object.values(node.program.metrics?.measures ?? {}).map(
     (measure, index) => (node.pastTotals?.[index] ?? 0) + amountOf(measure, index),
   );

@@ -31,8 +31,8 @@ import {
   type Note,
   type PlannedFault,
   type Sample,
-  positionGaps,
 } from "../../../runtime/index.ts";
+import { positionGaps } from "./position-gaps.ts";
 import {
   countInFlight,
   findDrainingBurst,

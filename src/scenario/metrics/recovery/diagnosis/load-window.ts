@@ -9,8 +9,8 @@ import {
   type NodeId,
   type Sample,
   type SystemCall,
-  positionGaps,
 } from "../../../../runtime/index.ts";
+import { positionGaps } from "../position-gaps.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { requestLog } from "../../request-log.ts";
 import { bypassedReplicas } from "../bypassed-replicas.ts";
