@@ -8,8 +8,8 @@ const vite = await import("vite").catch((error) => {
 });
 if (vite === undefined) {
   console.log("lightcone: vite is not installed, so the command line is not rebuilt");
-} else {
-  // Minification is slow, and matters only for the published package.
+} else if (!["pack", "publish"].includes(process.env.npm_command)) {
+  // Minification is slow. A published package keeps the minified build from `prepack`, which runs before this script.
   await vite.build({ build: { ssr: true, minify: false }, logLevel: "warn" });
   if (process.platform !== "win32") linkCommand("node_modules/.bin/lightcone");
 }
