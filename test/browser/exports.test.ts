@@ -150,11 +150,11 @@ browserTest(
 
 browserTest("exports two compared runs as one image that labels each run", async ({ browser, visit }) => {
   const { page, problems } = await visit(landing);
-  await waitForRun(page);
-  await waitForFingerprint(page);
+  const original = await waitForFingerprint(page);
   await scrubTo(page, 0.15);
   await openFaults(page.locator(".node").nth(2));
   await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
+  await waitForFingerprint(page, original);
   await scrubTo(page, 0.24);
   await openCompareChooser(page);
   await page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();

@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { answerQuestion, chooseLessonOption, goToStep, lessonColumn, waitForStep } from "./lesson-steps.ts";
 import { scenarioUrl } from "./scenario-url.ts";
-import { openShare, openTab, scrubTo, until, waitForRun } from "./run-page-steps.ts";
+import { countControlsAtRest, openShare, openTab, scrubTo, until, waitForRun } from "./run-page-steps.ts";
 
 const STILL = { reducedMotion: "reduce" } as const;
 const FIRST = "#/lesson/replication/what-is-a-replica";
@@ -43,13 +43,7 @@ browserTest(
   async ({ openPage }) => {
     const { page, problems } = await openPage(FIRST, STILL);
     await page.getByRole("button", { name: "Share" }).waitFor();
-    const controls = page.locator(
-      ":is(a[href], button, input, select, [role=slider], [role=button]):visible",
-    );
-    // The slider that makes a chart accessible by keyboard is transparent.
-    expect((await controls.count()) - (await page.locator(".plot-body > input").count())).toBeLessThanOrEqual(
-      20,
-    );
+    expect(await countControlsAtRest(page)).toBeLessThanOrEqual(20);
     await page.getByRole("slider", { name: "Time in the run" }).press("End");
     await until("the run stops at the question", async () => (await playedTime(page)) === "1.300 s");
     await goToStep(page, "Predict");

@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
+import { countControlsAtRest } from "./run-page-steps.ts";
 
 browserTest("the catalog is filtered by product, symptom and cause", async ({ visit }) => {
   const { page, problems } = await visit("#/outages?product=HikariCP");
@@ -143,10 +144,7 @@ browserTest("an outage's lesson has at most 20 controls", async ({ openPage }) =
   const { page } = await openPage(GITHUB, STILL);
   await page.getByText("Some figures are reported").waitFor();
   await expect.poll(() => page.locator(".key-figure").count()).toBe(2);
-  const controls = page.locator(
-    ":is(a[href], button, input, select, [role=slider], [role=button]):visible:not(.plot-body > input)",
-  );
-  expect(await controls.count()).toBeLessThanOrEqual(20);
+  expect(await countControlsAtRest(page)).toBeLessThanOrEqual(20);
 });
 
 browserTest(

@@ -13,6 +13,20 @@ export const playedEvent = async (page: Page): Promise<number> =>
 export const fingerprintOf = async (page: Page): Promise<string> =>
   (await page.locator(".run-page").getAttribute("data-fingerprint")) ?? "";
 
+/**
+ * Counts the visible controls once the run is simulated and checked. Until then, slow work adds a Stop button. The
+ * transparent sliders that make charts accessible by keyboard do not count.
+ */
+export async function countControlsAtRest(page: Page): Promise<number> {
+  await waitForRun(page);
+  await page.getByText(/^(Simulating: |Checking…)/).waitFor({ state: "hidden" });
+  return page
+    .locator(
+      ":is(a[href], button, input, select, [role=slider], [role=button]):visible:not(.plot-body > input)",
+    )
+    .count();
+}
+
 /** Selects a tab of the workspace. On a phone, the tabs are in a menu. */
 export async function openTab(page: Page, name: string): Promise<void> {
   if (page.viewportSize()!.width < 720) await page.getByRole("button", { name: /: workspace menu$/ }).click();

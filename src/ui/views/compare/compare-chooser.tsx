@@ -32,8 +32,9 @@ type Kind = "branch" | "scenario" | "seed" | "parameter";
 
 function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const others = info.branches.filter(({ id }) => id !== info.branch);
-  const [kind, setKind] = useState<Kind>(others.length > 0 ? "branch" : "seed");
-  const [branch, setBranch] = useState(others.at(-1)?.id ?? 0);
+  // The defaults follow `info`, because the branch of a recent fault can arrive after the dialog opens.
+  const [kind = others.length > 0 ? "branch" : "seed", setKind] = useState<Kind>();
+  const [branch = others.at(-1)?.id ?? 0, setBranch] = useState<number>();
   const nextSeed = /^\d{1,9}$/.test(info.seed) ? String(Number(info.seed) + 1) : `${info.seed} again`;
   const [seed, setSeed] = useState(nextSeed);
   const [path, setPath] = useState(info.params[0]?.path ?? "");
