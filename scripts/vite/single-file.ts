@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { gzipSync } from "node:zlib";
-import { zipSync } from "fflate";
+import { deflateRawSync, gzipSync } from "node:zlib";
+import { Zip, ZipPassThrough } from "fflate";
 import type { Plugin, PluginOption } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 
@@ -19,10 +19,25 @@ export function copySingleFile(): Plugin {
   return {
     name: "lightcone:copy-single-file",
     generateBundle() {
-      const source = zipSync({ [SINGLE_FILE_NAME]: readFileSync(`dist/${SINGLE_FILE_NAME}`) });
-      this.emitFile({ type: "asset", fileName: "lightcone.zip", source });
+      const chunks: Uint8Array[] = [];
+      const zip = new Zip((error, chunk) => (error === null ? chunks.push(chunk) : this.error(error)));
+      const entry = new ZlibEntry(SINGLE_FILE_NAME);
+      zip.add(entry);
+      entry.push(readFileSync(`dist/${SINGLE_FILE_NAME}`), true);
+      zip.end();
+      this.emitFile({ type: "asset", fileName: "lightcone.zip", source: Buffer.concat(chunks) });
     },
   };
+}
+
+/** A ZIP entry that is compressed by zlib, whose output is 4% smaller than fflate's. It takes a single chunk. */
+class ZlibEntry extends ZipPassThrough {
+  /** The ZIP format's code for Deflate. */
+  override compression = 8;
+
+  protected override process(chunk: Uint8Array<ArrayBuffer>): void {
+    this.ondata(null, deflateRawSync(chunk, { level: 9 }), true);
+  }
 }
 
 /** Inlines the assets that the app would otherwise load by URL: workers, the scenario schema and the icon. */
