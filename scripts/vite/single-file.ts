@@ -20,7 +20,9 @@ export function copySingleFile(): Plugin {
     name: "lightcone:copy-single-file",
     generateBundle() {
       const chunks: Uint8Array[] = [];
-      const zip = new Zip((error, chunk) => (error === null ? chunks.push(chunk) : this.error(error)));
+      const zip = new Zip((error, chunk) =>
+        error === null ? chunks.push(chunk) : this.error(error.message),
+      );
       const entry = new ZlibEntry(SINGLE_FILE_NAME);
       zip.add(entry);
       entry.push(readFileSync(`dist/${SINGLE_FILE_NAME}`), true);

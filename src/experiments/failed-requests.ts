@@ -71,17 +71,24 @@ export function addRequests(
  */
 export function formatFailedRequests(setting: string, counts: RequestCounts | undefined): string | undefined {
   if (counts === undefined) return undefined;
-  const { completed, failed, losses } = counts;
+  const { completed, failed } = counts;
   const findings: string[] = [];
   if (failed > MIN_REPORTED_FRACTION * completed)
     findings.push(`${formatPercent(failed / completed, 1)} of the completed requests failed or timed out`);
-  // Report lost messages as a count, not as a percentage of the requests, because one request can send any number of
-  // messages.
-  if (losses !== undefined)
-    findings.push(
-      `${losses.map(formatLoss).join(" and ")} in runs that completed ${pluralize(completed, "request")} in total`,
-    );
+  const losses = formatLosses(counts);
+  if (losses !== undefined) findings.push(losses);
   return findings.length === 0 ? undefined : `With ${setting}, ${findings.join(", and ")}.`;
+}
+
+/**
+ * Returns a clause about lost messages or writes, or undefined if there are none. It gives counts, not a percentage of
+ * the requests, because one request can send any number of messages.
+ */
+export function formatLosses({ completed, losses }: RequestCounts): string | undefined {
+  return (
+    losses &&
+    `${losses.map(formatLoss).join(" and ")} in runs that completed ${pluralize(completed, "request")} in total`
+  );
 }
 
 function formatLoss({ system, kind, outcomes, count, isLowerBound }: Loss): string {

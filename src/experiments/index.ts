@@ -44,7 +44,7 @@ export * from "./fuzz/shrink-failure.ts";
 export { TrialRunner } from "./fuzz/run-trial.ts";
 export * from "./experiment-worker.ts";
 export { RECOVERED_CONDITION, planLoadSearch, type LoadSearchPlan } from "./load-search.ts";
-export { formatFailedRequests } from "./failed-requests.ts";
+export { addRequests, formatFailedRequests, formatLosses } from "./failed-requests.ts";
 export {
   COUNTING_NOTE,
   formatBacklogWarning,

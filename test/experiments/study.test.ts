@@ -1257,3 +1257,25 @@ it("warns that closed-loop clients make a slow design look cheap", async () => {
   const system = `\nprices: { millionRequests: 1 }${QUEUE.replace("rate: 100/s", "thinkTime: 100ms")}`;
   expect((await run("\n  seeds: 1", system)).notes.join()).toContain("makes it look cheaper");
 });
+
+it.each([
+  "metric(cost of db) < 2000",
+  "metric(replica-cost) + metric(storage-cost) < 2000",
+  "metric(cost) < 2000 or metric(latency mean) < 1s",
+])("still compares the total cost if a study requires %s", async (requirement) => {
+  const result = await run(
+    `\n  seeds: 3\n  candidates: { small: {}, big: { services.api.replicas: 10 } }\n  require: ${requirement}`,
+    "\nprices: { replicaHour: 0.1 }\nservices: { api: { serviceTime: 1ms, calls: db }, db: { serviceTime: 1ms } }\nclients: { users: { calls: api, rate: 5/s } }\nrun: { until: 2s }",
+  );
+  // A month has 730 hours.
+  expect(column(result, 1).map(({ estimate }) => Math.round(estimate!.value))).toEqual([146, 803]);
+  expect(result.notes.join()).not.toContain("rare failures");
+});
+
+it.each([
+  ["0.2/s", "unknown"],
+  ["20/s", "met"],
+])("judges a limit on the maximum latency at %s as %s", async (rate, status) => {
+  const result = await run("\n  seeds: 5\n  require: metric(latency max) < 1s", QUEUE.replace("100/s", rate));
+  expect(column(result)[0]!.status).toBe(status);
+});

@@ -312,6 +312,15 @@ run: { until: 10s }`,
 });
 
 describe("slo", () => {
+  it("says that a queue drops messages whose requests count as good", async () => {
+    const services = `api: { serviceTime: 1ms, calls: jobs }, worker: { concurrency: 1, serviceTime: 300ms },
+  jobs: { program: queue, consumer: worker, prefetch: 1, maxLength: 5, overflow: drop-oldest }`;
+    const clients = "users: { calls: api, rate: 30/s, mix: { write: 100 }, slo: 99% }";
+    expect(await textOf("slo", small(services, clients))).toMatch(
+      /Accepted work is lost:\*\* "jobs" dropped \d{3} messages in runs that completed \d{3} requests/,
+    );
+  });
+
   it("does not rule out an alert if too few requests show no error", async () => {
     // The true burn rate is 2, which fires the 3d alert.
     const text = await textOf(

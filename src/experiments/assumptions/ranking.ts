@@ -204,9 +204,9 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       ...(this.#plan.rates.length === 0
         ? []
         : [
-            knowsRecovery && loadFactorOf(assumed.step! + MIN_STEPS) <= 1
+            knowsRecovery && loadFactorOf(assumed.step! + MIN_STEPS) < 1
               ? `The scenario's load of ${this.#formatLoad(1)} is above that threshold, so a short stall can cause a lasting outage.`
-              : knowsRecovery && loadFactorOf(assumed.step! - MIN_STEPS) < 1 && assumed.step !== MAX_STEP
+              : knowsRecovery && loadFactorOf(assumed.step! - MIN_STEPS) <= 1 && assumed.step !== MAX_STEP
                 ? `The scenario's load of ${this.#formatLoad(1)} is too close to that threshold to tell whether it recovers.`
                 : `The scenario's load is ${this.#formatLoad(1)}.`,
           ]),

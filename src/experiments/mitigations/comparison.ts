@@ -43,6 +43,8 @@ export interface MitigationOutcome extends Mitigation {
   readonly lastFaultUs?: number;
   /** The fraction of requests that succeeded. */
   readonly availability?: SampleMean;
+  /** Set if the availability is significantly lower than the baseline's, seed by seed. */
+  readonly failsMore?: true;
   /**
    * Set if its gain in availability may vanish in a longer run: most of it is due to requests that succeed after the end,
    * requests are still piling up, or the run ends about as degraded as the baseline. Longer runs decide this if there are any. The headline ignores the gain.
@@ -173,7 +175,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
       };
       return { index, runs, longer: this.#longer.get(index)?.map(finished), outcome };
     });
-    return entries.map((one) => markPostponed(one, entries[0]!));
+    return entries.map((one) => markPostponed(markFailing(one, entries[0]!, confidence), entries[0]!));
   }
 
   next(): readonly MitigationJob[] {
@@ -359,6 +361,23 @@ function summarize(
 
 function gainOf(entry: Entry, baseline: Entry): number {
   return availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
+}
+
+/** With a single seed, a loss of availability counts only from this size. */
+const MIN_SINGLE_LOSS = 0.05;
+
+function markFailing(entry: Entry, baseline: Entry, confidence: number): Entry {
+  const failsMore =
+    entry.runs.length === 1
+      ? entry.outcome.availability !== undefined && gainOf(entry, baseline) < -MIN_SINGLE_LOSS
+      : gainOf(entry, baseline) < -MAX_LOSS &&
+        isLower(
+          entry,
+          baseline,
+          ({ availability }) => availability,
+          (pairs) => differenceInterval(pairs, confidence),
+        );
+  return failsMore ? { ...entry, outcome: { ...entry.outcome, failsMore } } : entry;
 }
 
 /** Examines each client group on its own, because the outage of one says nothing about the gain of another. */

@@ -11,9 +11,6 @@ import {
 import type { SampleMean } from "../statistics/sample-mean.ts";
 import { discardsMore, type MitigationOutcome, type MitigationRanking } from "./comparison.ts";
 
-/** Without a confidence interval, a loss of availability is reported only from this size. */
-const MIN_SINGLE_LOSS = 0.05;
-
 /** A value, and its confidence interval or an empty string. */
 type Cell = readonly [value: string, interval: string];
 
@@ -120,12 +117,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
   const unstable = mitigations.filter(
     ({ isPostponed, longerRuns }) => !isPostponed && (longerRuns?.faded ?? 0) > 0,
   );
-  // A value that is the same for every seed has no interval.
-  const floor = baseline.availability?.low ?? baseline.availability?.value ?? 0;
-  const harmful = mitigations.filter(
-    ({ availability }) =>
-      (availability?.high ?? availability?.value ?? 1) < floor - (seeds === 1 ? MIN_SINGLE_LOSS : 0),
-  );
+  const harmful = mitigations.filter(({ failsMore }) => failsMore);
   const lossy = mitigations.filter((one) => discardsMore(one, baseline));
   return [
     seeds === 1

@@ -16,7 +16,13 @@ import { removalOf, triggersOf, withoutGroup } from "../counterfactuals/candidat
 import { withoutTimedRules } from "../load-search.ts";
 import { runToEnd } from "../mitigations/jobs.ts";
 import { describeRamp, describeStalledClients, failingSystemsOf } from "../study/short-run.ts";
-import { longRunSettings, parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+import {
+  longRunSettings,
+  parseVariant,
+  type SweepRow,
+  type SweepSet,
+  type SweepSource,
+} from "../sweep/sweep.ts";
 import { measuring, parseLoaded, whyUnsteady, type Load, type Parsed } from "./measured-run.ts";
 
 export interface SloJob {
@@ -29,7 +35,7 @@ export interface SloJob {
   readonly isLong?: true;
 }
 
-export interface SloRun {
+export interface SloRun extends Pick<SweepRow, "requests" | "discards"> {
   readonly seed: string;
   /** The settings that remove the faults. Empty unless the job is normal and the scenario has any. */
   readonly set: SweepSet;
@@ -92,6 +98,7 @@ export function runSloJob(
   const { untilUs, document } = parsed.value;
   const run = runToEnd(parsed.value, seed);
   const result = run.result({ acceptsOutage: true });
+  const { requests, discards } = run.result({ isObjective: true, omitsRecovery: true });
   const timesUs = Array.from({ length: STEPS + 1 }, (_, step) => Math.round((untilUs * step) / STEPS));
   const steadyFromUs = steady.reduce((us, { fromUs }) => Math.max(us, fromUs), 0);
   const firstStep = isNormal || removal.length === 0 ? timesUs.findLastIndex((us) => us <= steadyFromUs) : 0;
@@ -128,6 +135,8 @@ export function runSloJob(
         ? (describeRamp(original.value, untilUs) ?? whyUnsteady(parsed.value, run))
         : undefined,
     exceededLimit: result.exceededLimit,
+    ...(requests && { requests }),
+    ...(discards && { discards }),
   });
 }
 

@@ -1,6 +1,6 @@
 /** The statistics of one criterion: its value for a design, whether that meets the limit, and how two designs differ. */
 import { createMoments, formatTime, groupDigits, mean, sum } from "../../base/index.ts";
-import { isCostMetric } from "../../scenario/index.ts";
+import { isCostMetric, metricNameOf } from "../../scenario/index.ts";
 import { minSampleSize, proportionInterval } from "../statistics/confidence-intervals.ts";
 import {
   clampInterval,
@@ -72,6 +72,8 @@ const CLOSE_MARGIN = 0.1;
 export const MIN_COMPARED_SEEDS = 3;
 /** The minimum number of requests for a mean, or for a limit of 0 or 100%. Smaller samples underestimate skew. */
 const MIN_AVERAGED = 100;
+/** A limit on a maximum needs as many requests as one on this quantile. */
+const MAX_AS_QUANTILE = 0.99;
 /** A difference within the noise counts as none only if it is less than this fraction of the value. */
 const EQUIVALENCE_MARGIN = 0.05;
 
@@ -281,7 +283,9 @@ function describeSmallSample(
     const required =
       maxOf(part) === 1 && limit > 0 && limit < 1
         ? minSampleSize(Math.max(limit, 1 - limit), confidence)
-        : (tooFewFor(metric, confidence, 0)?.required ?? (isAverage(part) ? MIN_AVERAGED : 1));
+        : metricNameOf(metric).endsWith(" max")
+          ? minSampleSize(MAX_AS_QUANTILE, confidence)
+          : (tooFewFor(metric, confidence, 0)?.required ?? (isAverage(part) ? MIN_AVERAGED : 1));
     if (sum(counts) < required)
       return `all runs together have ${sum(counts)} requests, and this requirement needs ${required}`;
     // An outage that random failures cause affects all requests until a repair, so these are not independent.

@@ -477,11 +477,11 @@ class Planner {
     return undefined;
   }
 
-  /** A study with prices compares the cost in its first scenario without faults, unless it says where to measure it. */
+  /** A study with prices compares the cost in its first scenario without faults, unless it compares the total elsewhere. */
   #defaultCost(name: string): { text: string; at: Path }[] {
     const { scenarios } = this.#study;
     const isStated = [this.#study, ...Object.values(scenarios)].some(({ require, minimize }) =>
-      [...require, ...minimize].some((text) => /(^|metric\()\s*[a-z-]*\bcost\b/.test(text)),
+      [...require.flatMap(limitedMetricsOf), ...minimize].some((metric) => TOTAL_COST.test(metric)),
     );
     const hasPrices = this.#base.document.prices !== undefined;
     const names = Object.keys(scenarios);
@@ -585,6 +585,18 @@ const REMOVAL_ADVICE = "To remove a system from a candidate, set all of `service
 
 const CLOSED_LOOP_WARNING =
   "Closed-loop clients send nothing while they wait, so an outage barely affects availability or latency percentiles. Give them a `rate`, or compare `goodput`.";
+
+/** Matches a cost that covers all systems and all prices. */
+const TOTAL_COST = /^\s*cost(?:-per-million-requests)?(?![\w-])(?!.*\bof\b)/;
+
+/** Returns the arguments of the metrics that a requirement limits directly, so that their values are compared. */
+function limitedMetricsOf(requirement: string): string[] {
+  return requirement
+    .split(/\band\b/)
+    .flatMap(
+      (part) => /^\s*(?:[\d.]+\s*>=?\s*)?metric\(([^()]*)\)\s*(?:<=?\s*[\d.]+\s*)?$/.exec(part)?.[1] ?? [],
+    );
+}
 
 const FAULT_COST_WARNING =
   "The cost is that of a month in which the faults repeat with the run. Compare it in a quality scenario without faults, or give it a `from` and a `to`.";

@@ -1,5 +1,6 @@
 /** Finds the requests that come from outside the traced system, and the rate at which they arrive. */
 import {
+  formatWordList,
   formatPercent,
   formatTime,
   mean,
@@ -11,7 +12,7 @@ import {
 import { findRateRange } from "./changes.ts";
 import { overlapsOf, Z } from "./concurrency-limit.ts";
 import { attemptsOf, sortedOf } from "./policies.ts";
-import { endpointsOf, rootOf, type CallGraph, type Request } from "./requests.ts";
+import { endpointsOf, labelOf, rootOf, type CallGraph, type Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
 
 export interface Load {
@@ -100,9 +101,10 @@ export function inferLoad(
   });
   const scoreOf = (some: readonly Request[]): number =>
     some.filter(({ outage }) => outage === undefined).length;
-  const recording = recordings.reduce((best, one) => (scoreOf(one) > scoreOf(best) ? one : best));
+  const whole = recordings.reduce((best, one) => (scoreOf(one) > scoreOf(best) ? one : best));
+  const recording = beforeUnfinished(whole);
   const [fromUs, toUs] = [recording[0]!.startUs, recording.at(-1)!.startUs];
-  const endUs = recording.reduce((latest, entry) => Math.max(latest, entry.endUs), fromUs);
+  const endUs = whole.reduce((latest, entry) => Math.max(latest, entry.endUs), fromUs);
   const statedWeightOf = (entry: Request): number => 1 / (samplingRates.get(entry) ?? 1);
   const scale = samplingRate === undefined ? 1 : 1 / samplingRate / mean(entries.map(statedWeightOf));
   const weightOf = (request: Request): number =>
@@ -115,7 +117,7 @@ export function inferLoad(
   const total = sum(entries.map(weightOf));
   const isSampled = (samplingRate ?? 1) < 1 || entries.some((one) => weightOf(one) > 1);
   // The busiest of several periods at one rate would overstate it.
-  const similar = recordings.filter((one) => one === recording || hasSameRate(one, recording));
+  const similar = [recording, ...recordings.filter((one) => one !== whole && hasSameRate(one, recording))];
   const perSecond = hasRate
     ? (1e6 * mean(recording.map(weightOf)) * sum(similar.map(({ length }) => length - 1))) /
       sum(similar.map(lengthUsOf))
@@ -148,10 +150,14 @@ export function inferLoad(
     notes.push(
       `The requests appear to come from ${pluralize(users, "user")} in a closed loop, as in a load test: each waits for a response before the next request. The scenario uses Poisson arrivals, which do not slow down with the system, so its latency can be much higher. The cause can also be a limit of ${users} at the entry service, if its spans omit the wait for a slot.`,
     );
-  const isOverloaded = hasGrowingBacklog(recording);
+  const lastUs = whole.at(-1)!.startUs;
+  const overloaded = services.filter((service) =>
+    endpointsOf([service]).some(({ requests }) => hasGrowingBacklog(servedIn(requests, fromUs, lastUs))),
+  );
+  const isOverloaded = overloaded.length > 0 || hasGrowingBacklog(recording);
   if (isOverloaded)
     notes.push(
-      "The latency grows throughout the recording, as it does if the load exceeds the capacity. The latency of the scenario then depends on the length of its run. Also record a lower load.",
+      `The latency${overloaded.length === 0 ? "" : ` of ${formatWordList(overloaded.map(labelOf))}`} grows throughout the recording, as it does if the load exceeds the capacity. The latency of the scenario then depends on the length of its run. Also record a lower load.`,
     );
   const bursts = periods.filter(([first]) => first!.startUs >= fromUs && first!.startUs <= toUs).length;
   const isChanging = bursts > 1 || (hasRate && findRateRange(recording, fromUs, toUs) !== undefined);
@@ -213,7 +219,7 @@ export function inferLoad(
     isSampled,
     isEvenlySpaced,
     isBounded,
-    overload: isOverloaded ? { arrivalsUs: toUs - fromUs, responsesUs: endUs - fromUs } : undefined,
+    overload: isOverloaded ? { arrivalsUs: lastUs - fromUs, responsesUs: endUs - fromUs } : undefined,
     weightOf,
     weightDoubt,
     ratePerRequest,
@@ -225,20 +231,43 @@ export function inferLoad(
 /** The requests in flight, by Little's law, from which a rising latency counts as a backlog. */
 const MIN_BACKLOG = 10;
 
+/** A message waits before its consumer's span starts. */
+const arrivalOf = ({ topic, sentUs, startUs }: Request): number =>
+  topic === undefined ? startUs : Math.min(sentUs, startUs);
+
+/** Returns the requests with a span of their own that arrived in a period, in order of arrival. */
+function servedIn(requests: readonly Request[], fromUs: number, toUs: number): Request[] {
+  return requests
+    .filter((one) => one.source === "server" && arrivalOf(one) >= fromUs && arrivalOf(one) <= toUs)
+    .sort((a, b) => arrivalOf(a) - arrivalOf(b));
+}
+
+/**
+ * Returns the entries up to the last one of each overloaded endpoint. Its later requests had not ended when the
+ * recording did, so the rest of the recording understates its load.
+ */
+function beforeUnfinished(entries: readonly Request[]): readonly Request[] {
+  const lastUs = Array.from(Map.groupBy(entries, ({ endpoint }) => endpoint).values())
+    .filter(hasGrowingBacklog)
+    .reduce((us, own) => Math.min(us, own.at(-1)!.startUs), Infinity);
+  return lastUs === Infinity ? entries : entries.filter(({ startUs }) => startUs <= lastUs);
+}
+
 /** Returns whether the median latency rises in each quarter. Under a constant overload, the ratios are 1 : 3 : 5 : 7. */
 function hasGrowingBacklog(entries: readonly Request[]): boolean {
   const size = Math.floor(entries.length / 4);
   if (size < MIN_SPACING_SAMPLES) return false;
   const mediansUs = [0, 1, 2, 3].map((at) =>
     percentile(
-      sortedOf(entries.slice(at * size, (at + 1) * size).map((one) => one.endUs - one.startUs)),
+      sortedOf(entries.slice(at * size, (at + 1) * size).map((one) => one.endUs - arrivalOf(one))),
       0.5,
     ),
   );
   return (
     mediansUs.every((us, at) => at === 0 || us > 1.1 * mediansUs[at - 1]!) &&
     mediansUs[3]! > 2 * mediansUs[0]! &&
-    (mediansUs[3]! - mediansUs[0]!) * entries.length > MIN_BACKLOG * lengthUsOf(entries)
+    (mediansUs[3]! - mediansUs[0]!) * entries.length >
+      MIN_BACKLOG * (arrivalOf(entries.at(-1)!) - arrivalOf(entries[0]!))
   );
 }
 

@@ -63,7 +63,7 @@ export function refineCalls({ services, toleranceUs, notes, repeats }: CallGraph
   });
   if (paused.length > 0)
     notes.push(
-      `The traces include a pause of ${formatList(paused)}, during which no request ended. The stalled requests do not count toward service times or limits. If such pauses are usual, add a \`pause\` fault.`,
+      `The traces include a pause of ${formatList(paused)}, during which no request ended. A clock that was set forward looks the same. The stalled requests do not count toward service times or limits. If such pauses are usual, add a \`pause\` fault.`,
     );
   const hidden = services.flatMap(describeAbandoned);
   if (hidden.length > 0)
@@ -119,12 +119,15 @@ function trimLateEnds(endpoint: Endpoint): number {
 
 /** Describes the calls and messages of which only one end is in the traces. */
 function describeGaps(services: readonly Service[]): string[] {
-  const unserved = services.flatMap((service) => {
-    const { length } = requestsOf(service).filter(
-      ({ source, outcome }) => source === "lost" && outcome === "ok",
-    );
-    return length === 0 ? [] : `${pluralize(length, "call")} to ${labelOf(service)}`;
-  });
+  const [unserved, unconsumed] = (["call", "message"] as const).map((noun) =>
+    services.flatMap((service) => {
+      const { length } = requestsOf(service).filter(
+        ({ source, outcome, topic }) =>
+          source === "lost" && outcome === "ok" && (topic === undefined) === (noun === "call"),
+      );
+      return length === 0 ? [] : `${pluralize(length, noun)} to ${labelOf(service)}`;
+    }),
+  ) as [string[], string[]];
   const unlinked = new Set(
     services.flatMap((service) =>
       requestsOf(service)
@@ -135,6 +138,8 @@ function describeGaps(services: readonly Service[]): string[] {
   return [
     unserved.length > 0 &&
       `Successful calls have no server span: ${formatList(unserved)}. An exporter drops spans when a burst fills its buffer. The traces may then also show too little load and queueing.`,
+    unconsumed.length > 0 &&
+      `Messages have no consumer span: ${formatList(unconsumed)}. They were still queued at the end of the recording, or were dropped, or their spans are missing.`,
     unlinked.size > 0 &&
       `Some consumers of ${formatList([...unlinked])} have no link to a producer, so their messages count as load from outside. Zipkin's format, for example, has no links.`,
   ].filter((note) => note !== false);

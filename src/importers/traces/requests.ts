@@ -140,7 +140,7 @@ class GraphBuilder {
   readonly #samplingRates = new Map<Request, number>();
   /** The addresses of each peer that client spans name. */
   readonly #addresses = new Map<string, Set<string>>();
-  readonly #counts = { skewed: 0, batches: 0, orphans: 0 };
+  readonly #counts = { skewed: 0, batches: 0, orphans: 0, droppedFailures: 0 };
 
   constructor(table: SpanTable) {
     this.#table = table;
@@ -176,7 +176,7 @@ class GraphBuilder {
       // The copy has no spare capacity, which would be most of its size.
       for (const request of requests)
         if (request.calls.length > 0) request.calls = request.calls.toSorted((a, b) => a.sentUs - b.sentUs);
-    const { skewed, batches, orphans } = this.#counts;
+    const { skewed, batches, orphans, droppedFailures } = this.#counts;
     if (orphans > 0) this.#markHiddenCalls(requestRows);
     const withPaths = services.filter(({ hasPaths }) => hasPaths).map(labelOf);
     const notes = [
@@ -184,6 +184,8 @@ class GraphBuilder {
         `These services occur in several namespaces or environments, so each became a service of its own: ${formatList(split)}.`,
       orphans > 0 &&
         `The traces lack the parent of ${pluralize(orphans, "request")}. If most requests of an endpoint have none, they count as load from outside.`,
+      droppedFailures > 0 &&
+        `The dropped spans include ${pluralize(droppedFailures, "failed call")}. If the recording ends during an incident, a longer one can show more timeouts and retries.`,
       skewed > 0 &&
         `The clocks differ: ${pluralize(skewed, "request")} started before being sent. Constant offsets are corrected.`,
       batches > 0 &&
@@ -405,6 +407,7 @@ class GraphBuilder {
     const isReceived = kind === "server" || kind === "consumer";
     if (isOrphan && !isReceived) {
       this.#table.drop("whose parent is missing");
+      if (isCall(kind) && this.#outcomeOf(row) !== "ok") this.#counts.droppedFailures++;
       return false;
     }
     // A server span directly inside another of its service, as a sidecar or a framework adds, is the same request.

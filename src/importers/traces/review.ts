@@ -215,6 +215,14 @@ export function compareLatencies(
     system.overload === undefined
       ? `The scenario does not reproduce the recorded latency or errors of ${formatList(misfits)}, so its predictions are uncertain.`
       : `The recording does not validate the scenario for ${formatList(misfits)}. Its backlog grows, so the latency differs widely from run to run.`;
-  const caution = describeShortfall(system, simulated) ?? (misfits.length === 0 ? undefined : misfit);
-  return { rows, verdict: verdict + footnote, caution };
+  const isLoadStated = [...settingsOf(system.settings)].some(
+    ([path, { detail }]) => detail === STATED && /^clients\..*\.rate$/.test(path),
+  );
+  const load = isLoadStated
+    ? " The simulation uses the rate that you stated, so it is comparable only if the traces were recorded at that rate."
+    : "";
+  const caution =
+    (isLoadStated ? undefined : describeShortfall(system, simulated)) ??
+    (misfits.length === 0 ? undefined : misfit + load);
+  return { rows, verdict: verdict + load + footnote, caution };
 }

@@ -370,7 +370,7 @@ function helps(one: MitigationOutcome, baseline: MitigationOutcome): boolean {
   if (gained < 0 || one.runs < baseline.runs) return false;
   // More failures are a price worth paying only if the system would otherwise not recover.
   const { count = 0, inconclusive = 0 } = baseline.recovered ?? {};
-  if (failsMore(one, baseline) && (one.recovered?.count ?? 0) - count - inconclusive <= 1) return false;
+  if (one.failsMore && (one.recovered?.count ?? 0) - count - inconclusive <= 1) return false;
   const [time, usualTime] = [one.recoveryTimeUs, baseline.recoveryTimeUs];
   const [served, usual] = [one.availability, baseline.availability];
   const isFaster =
@@ -385,18 +385,11 @@ function helps(one: MitigationOutcome, baseline: MitigationOutcome): boolean {
   return gained > 1 || isFaster || servesMore;
 }
 
-function failsMore(
-  { availability: own }: MitigationOutcome,
-  { availability: usual }: MitigationOutcome,
-): boolean {
-  return (own?.high ?? own?.value ?? 1) < (usual?.low ?? usual?.value ?? 0);
-}
-
 /** Returns the mitigations that help, in the order of their ranking, but with those that fail more requests last. */
 function helpfulOf({ baseline, mitigations }: MitigationRanking): MitigationOutcome[] {
   return mitigations
     .filter((one) => helps(one, baseline!))
-    .sort((a, b) => Number(failsMore(a, baseline!)) - Number(failsMore(b, baseline!)));
+    .sort((a, b) => Number(a.failsMore === true) - Number(b.failsMore === true));
 }
 
 /** Returns whether a mitigation would help if its inconclusive runs recovered. */
@@ -455,7 +448,7 @@ function mitigationTable(
   const names = (label: string, group: readonly MitigationOutcome[]): string[] =>
     group.length === 0 ? [] : [`${label}: ${group.map((one) => link(one.name, one)).join("; ")}.`];
   const rest = mitigations.filter((one) => !helpful.includes(one));
-  const worse = rest.filter((one) => failsMore(one, baseline));
+  const worse = rest.filter(({ failsMore }) => failsMore);
   const open = rest.filter((one) => !worse.includes(one) && isUndecided(one, baseline));
   const postponed = helpful.slice(0, MAX_MITIGATIONS).filter(({ isPostponed }) => isPostponed);
   return [

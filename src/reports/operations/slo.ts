@@ -11,10 +11,12 @@ import {
   sum,
 } from "../../base/index.ts";
 import {
+  addRequests,
   clampInterval,
   CONFIDENCE,
   createTally,
   finalRequestsOf,
+  formatLosses,
   judgeFinalSlo,
   lateOf,
   LONG_RUN_FACTOR,
@@ -147,6 +149,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       (all.length > 1
         ? ` The tables below also cover the other client ${all.length > 2 ? "groups" : "group"}.`
         : ""),
+    ...describeLosses(doc, runs, run),
     ...describedDesign(context, "This report describes"),
     ...doc.figure(chart, "by the time at which they complete", run),
     "## Attainment",
@@ -226,6 +229,16 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       ? []
       : [blank("What is the SLO? Set `slo` for each client group, and write the report again.")]),
     blank("How often do such incidents occur, which alerts page, and what happens when the budget is spent?"),
+  ];
+}
+
+/** Warns about acknowledged work that is lost, which an SLO on responses does not count. */
+function describeLosses(doc: ReportDocument, runs: readonly SloRun[], run: RunRef): string[] {
+  const losses = formatLosses(runs.reduce(addRequests, { completed: 0, failed: 0 }));
+  if (losses === undefined) return [];
+  const { seed } = runs.find((one) => addRequests(undefined, one).losses !== undefined)!;
+  return [
+    `**Accepted work is lost:** ${doc.link(losses, { ...run, seed })}. An SLO counts only responses, so the figures in this report treat those requests as good.`,
   ];
 }
 

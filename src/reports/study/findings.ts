@@ -10,7 +10,7 @@ import {
   type SensitivityPoint,
   type StudyResult,
 } from "../../experiments/index.ts";
-import { isFractionMetric, worstVerdict, type Verdict } from "../../scenario/index.ts";
+import { isCostMetric, isFractionMetric, worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { RunRef } from "../document.ts";
 import {
   columnLabel,
@@ -343,7 +343,7 @@ function notesOf(result: StudyResult): string[] {
           if (own !== index) return [];
           const { parts = [], limit } = columns[at]!;
           const isUntested =
-            parts.some((part) => part.limit === undefined) ||
+            parts.some((part) => part.limit === undefined && !isCostMetric(part.metric!)) ||
             (metric !== undefined && isFractionMetric(metric) && (limit === 0 || limit === 1));
           if (status === "met" && isUntested)
             return {

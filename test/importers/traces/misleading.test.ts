@@ -1464,3 +1464,47 @@ it.each([
   expect(text).toMatch(/rate: .* # assumed: .* in 30 bursts/);
   expect(notes).not.toContain("separate periods");
 });
+
+describe("a recording that ends while an overloaded endpoint has a backlog", () => {
+  /** Half of 40 requests per second go to a slot that serves 10. The recording ends after 60 s. */
+  function overloaded(create: (t: number, start: number) => Span): Span[] {
+    const acquire = slots(1);
+    return traces(2_400, 40, (t, index) =>
+      index % 2 === 0 ? { ...web(t, t + 5, []), name: "GET /browse" } : create(t, acquire(t + 2, 100)),
+    ).filter(({ to }) => to < 60_000);
+  }
+
+  it("has the load and the mix of the time before the unfinished requests", async () => {
+    const { at, notes } = await importedSpans(
+      overloaded((t, start) => ({
+        ...web(t, start + 102, [call("web", db(t + 2, start + 100))]),
+        name: "GET /buy",
+      })),
+    );
+    expect(notes).toContain("The latency of web and db grows throughout");
+    expect(notes).not.toContain("bursts");
+    expect(Number.parseFloat(at("clients.users.rate") as string) / 40).toBeCloseTo(1, 1);
+    expect(Object.values(at("clients.users.mix") as object)).toEqual([50, 50]);
+  });
+
+  it("names an overloaded consumer", async () => {
+    const { notes } = await importedSpans(
+      overloaded((t, start) => {
+        const attributes = { "messaging.destination.name": "jobs" };
+        const job = {
+          service: "worker",
+          kind: "consumer",
+          from: start,
+          to: start + 100,
+          attributes,
+        } as const;
+        const children = job.to < 60_000 ? [job] : [];
+        return web(t, t + 5, [
+          { service: "web", kind: "producer", from: t + 1, to: t + 2, attributes, children },
+        ]);
+      }),
+    );
+    expect(notes).toContain("The latency of worker grows throughout");
+    expect(notes).toMatch(/Messages have no consumer span: \d{3} messages to worker/);
+  });
+});
