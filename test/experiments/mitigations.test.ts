@@ -696,13 +696,16 @@ test("decides by latency only among the variants that keep the availability", ()
   expect(headline).toBe("Larger has the lowest mean latency without losing availability");
 });
 
-test("warns of a lower availability only if the intervals do not overlap", () => {
+test("warns of a lower availability only if the difference by seed is significant", () => {
   const ranking = rankRuns({
     Baseline: runsOf(0.8, 0.81, 0.82),
     Noisy: runsOf(0.6, 0.8, 0.9),
     Worse: runsOf(0.5, 0.51, 0.52),
+    "Slightly worse": runsOf(0.79, 0.8, 0.81),
   });
-  expect(formatMitigationNotes(ranking)).toContain("Lower availability than the baseline: Worse.");
+  expect(formatMitigationNotes(ranking)).toContain(
+    "Lower availability than the baseline: Slightly worse, Worse.",
+  );
 });
 
 test("allows for inconclusive runs in the upper bound of the recovered fraction", () => {
