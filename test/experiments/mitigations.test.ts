@@ -1138,3 +1138,17 @@ run: { until: 30s }`);
     "Rate limit": { "services.db.rateLimit": "45/s" },
   });
 });
+
+test("adds retries if a crash stops only some replicas of a service", async () => {
+  const textOf = (crash: string): string => `lightcone: 2
+title: Test
+services: { api: { replicas: 3, concurrency: 8, serviceTime: 10ms } }
+clients: { users: { calls: api, rate: 30/s, policy: { timeout: 200ms } } }
+faults: [{ at: 2s, crash: ${crash}, for: 2s }]
+run: { until: 8s }`;
+  expect(settingsOf(planOf(textOf("api")))).not.toHaveProperty("Retries");
+  const { baseline, mitigations } = await mitigate(textOf("api1"), { seeds: 3 });
+  // A third of the requests fail for a quarter of the run.
+  expect(baseline!.availability!.value).toBeCloseTo(11 / 12, 1);
+  expect(mitigations.find(({ name }) => name === "Retries")!.availability!.value).toBeGreaterThan(0.99);
+});

@@ -157,6 +157,7 @@ export function standardMitigations(
       typeof healthChecks(site) !== "string" && {
         "Health checks and more capacity": healthChecksWithHeadroom,
       }),
+    ...(callsWithoutFailover(site).length > 0 && { Retries: addRetries }),
     ...(typeof longerVisibility(site) !== "string" && { "Longer visibility timeout": longerVisibility }),
     ...(typeof tolerantHealthChecks(site) !== "string" && { "Tolerant health checks": tolerantHealthChecks }),
     ...(typeof tolerantLivenessProbes(site) !== "string" && {
@@ -430,6 +431,27 @@ function callsWithoutTimeout({ edges }: Site): Call[] {
       edge.policy !== undefined &&
       timeoutOf(edge.policy) === Infinity,
   );
+}
+
+function addRetries(site: Site): Proposal {
+  return changePolicies(site, callsWithoutFailover(site), "3 attempts", () => ({ "retry.maxAttempts": 3 }));
+}
+
+/** Returns the calls that make one attempt to a service of which a fault stops some replicas, but not all. */
+function callsWithoutFailover({ edges, faults }: Site): Call[] {
+  const stopped = new Set(
+    faults.flatMap((fault) => ("crash" in fault ? fault.crash : "pause" in fault ? fault.pause : [])),
+  );
+  return callsOf(edges).filter(({ from, to, policy }) => {
+    const replicas = initialReplicasOf(to);
+    return (
+      attemptsOf(policy) === 1 &&
+      !(isSystem(from) && isAsync(from)) &&
+      kindOf(to) === "service" &&
+      replicas.some((name) => stopped.has(name)) &&
+      !replicas.every((name) => stopped.has(name))
+    );
+  });
 }
 
 function longerTimeouts(site: Site): Proposal {

@@ -250,7 +250,9 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
     if (status === undefined || (status === "met" && !isClose)) return [];
     const { evidence, note } = observations[worst]!;
     const measured = withInterval(formatOutcome(column, outcome));
-    const reason = outcome.reason ?? note;
+    // The uncertainty of a finite cost does not explain why it misses its limit.
+    const isFiniteCost = isCostMetric(column.metric ?? "") && Number.isFinite(outcome.estimate?.value);
+    const reason = isFiniteCost && !outcome.isLowerBound ? undefined : (outcome.reason ?? note);
     const detail = {
       met: () => `The worst run has ${formatObservation(column, observations[worst]!)}.`,
       missed: () =>
