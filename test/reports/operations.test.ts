@@ -526,7 +526,7 @@ run: { until: 20s }`,
     expect(text).not.toContain("it recovers on its own");
   });
 
-  it("does not take the rate after the clients stop for the normal one", async () => {
+  it("excludes the time after the clients stop from the normal rate", async () => {
     const text = await textOf(
       "runbook",
       `services: { api: { serviceTime: 5ms } }
@@ -890,7 +890,7 @@ run: { until: 20s }`;
     );
   });
 
-  it("does not take the few requests in flight at the end for an unfinished incident", async () => {
+  it("does not mistake a few requests in flight for an ongoing incident", async () => {
     const text = await textOf(
       "slo",
       `services: { api: { concurrency: 8, serviceTime: 400ms } }

@@ -146,7 +146,7 @@ export function runGrowthJob(source: SweepSource, job: GrowthJob): Parsed<Growth
   const parsed = parseLoaded(source, "a capacity plan");
   if (!parsed.ok) return parsed;
   const scenario = parsed.value;
-  if (job.kind === "search") return new LoadSearch(source, scenario, job.plan, job.seed).limits();
+  if (job.kind === "search") return new GrowthSearch(source, scenario, job.plan, job.seed).limits();
   if (groupsOf(scenario).length === 0)
     return refusal(
       source,
@@ -468,7 +468,7 @@ interface Probe {
 }
 
 /** Bisects the load for one seed. */
-class LoadSearch {
+class GrowthSearch {
   readonly #source: SweepSource;
   readonly #scenario: Scenario;
   readonly #plan: GrowthPlan;

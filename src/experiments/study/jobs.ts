@@ -180,7 +180,7 @@ function unfinished(criteria: readonly ParsedCriterion[], untilUs: number, note:
   return { fingerprint: "", untilUs, observations, checks: {}, isUnfinished: true };
 }
 
-/** @param isLong - Whether to look for effects that are too slow even for this run. No longer run follows it. */
+/** @param isLong - Whether this is the final, long run, which also checks for effects that are too slow to appear in it. */
 function measure(
   parsed: Scenario,
   criteria: readonly ParsedCriterion[],

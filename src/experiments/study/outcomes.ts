@@ -181,7 +181,7 @@ function withLongRuns(
     later.every(({ verdict, isUnconfirmed }) => verdict === "valid" || (isUnconfirmed && differs && isBetter))
   )
     return undecided(
-      `it is missed at first, but not from ${formatTime(later[0]!.fromUs)} on in ${run}. The cause can be noise or a warm-up. To exclude a warm-up, give the metric a \`from\`. To test it, give the metric a \`to\``,
+      `it is missed at first, but not from ${formatTime(later[0]!.fromUs)} on in ${run}. The cause can be noise or a warm-up. To exclude a warm-up, give the metric a \`from\`. To measure only the warm-up, give the metric a \`to\``,
     );
   // A large cache fills too slowly for the improvement to exceed the noise.
   const isImproving = (differs && isBetter) || longRuns.every(({ isWarming }) => isWarming);

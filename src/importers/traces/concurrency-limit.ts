@@ -78,7 +78,7 @@ const MAX_VIOLATIONS = 0.02;
 const MAX_SLOPE_DEVIATION = 0.4;
 /** The number of standard errors from which a difference counts. */
 export const Z = 4;
-/** A class with this fraction of the visits can show a delay by itself. */
+/** The minimum fraction of the visits for a class to be tested separately for delay. */
 const MIN_CLASS = 0.1;
 
 const isEarlier = (a: number, b: number): boolean => a < b;

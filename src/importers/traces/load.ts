@@ -11,7 +11,7 @@ import {
 } from "../../base/index.ts";
 import { findRateRange } from "./changes.ts";
 import { overlapsOf, Z } from "./concurrency-limit.ts";
-import { attemptsOf, sortedOf } from "./policies.ts";
+import { attemptsOf, durationOf, medianOf, sortedOf } from "./policies.ts";
 import { endpointsOf, labelOf, rootOf, type CallGraph, type Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
 
@@ -308,7 +308,6 @@ const MIN_STRETCH = 10;
 
 /** Removes the successful requests that last from one recording into the next, with their calls, and returns them. */
 function removeStretched(recordings: readonly (readonly Request[])[]): Set<Request> {
-  const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
   const spanning = recordings.slice(0, -1).flatMap((entries, at) => {
     const middleUs = (entries.at(-1)!.startUs + recordings[at + 1]![0]!.startUs) / 2;
     return entries.filter(
@@ -317,7 +316,7 @@ function removeStretched(recordings: readonly (readonly Request[])[]): Set<Reque
   });
   const roots = Array.from(Map.groupBy(spanning, ({ endpoint }) => endpoint)).flatMap(
     ([{ requests }, own]) => {
-      const medianUs = percentile(sortedOf(requests.map(durationOf)), 0.5);
+      const medianUs = medianOf(requests.map(durationOf));
       return own.filter((one) => durationOf(one) > MIN_STRETCH * medianUs);
     },
   );
@@ -354,9 +353,9 @@ function joinBursts(periods: readonly Request[][]): readonly Request[][] {
   const short = periods.filter((one) => lengthUsOf(one) < MAX_BURST_US);
   if (short.length < MIN_BURSTS && periods.length < MANY_BURSTS) return periods;
   const gapsUs = periods.slice(1).map(([first], at) => first!.startUs - periods[at]!.at(-1)!.startUs);
-  const gapUs = percentile(sortedOf(gapsUs), 0.5);
+  const gapUs = medianOf(gapsUs);
   // Gaps that are shorter than the periods are more likely to be missing from the export.
-  if (gapUs < percentile(sortedOf(periods.map(lengthUsOf)), 0.5)) return periods;
+  if (gapUs < medianOf(periods.map(lengthUsOf))) return periods;
   const limitUs = MIN_GAP_RATIO * gapUs;
   const isBurst = (one: readonly Request[]): boolean =>
     periods.length >= MANY_BURSTS || lengthUsOf(one) < MAX_BURST_US;

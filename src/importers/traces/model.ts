@@ -117,8 +117,9 @@ const CHANGED_ERRORS =
   "its error rate changes during the recording, as in a partial outage, and the scenario has the average";
 const TRANSACTION =
   "the scenario releases a connection between calls, so its capacity is too high if a transaction holds it";
-const BYPASS = "its requests wait for a slot only in the scenario";
-const LATE_ENDS = "spans go on long after the response, and callers wait for that time only in the scenario";
+const BYPASS = "its requests bypass the concurrency limit in the recording, but not in the scenario";
+const LATE_ENDS =
+  "spans continue long after the response; simulated callers wait for that time, but real ones did not";
 /** A limit is saturated if this fraction of the requests waits for it. */
 const SATURATED = 0.9;
 /** The fraction of a saturated closed loop's throughput that the scenario offers. At all of it, the queue would diverge. */

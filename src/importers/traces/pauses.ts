@@ -1,6 +1,6 @@
 /** Finds the pauses of a process. The requests that a pause stalls look as if they had all waited for one slot. */
 import { percentile } from "../../base/index.ts";
-import { callTimeOf, sortedOf } from "./policies.ts";
+import { callTimeOf, durationOf, medianOf } from "./policies.ts";
 import { requestsOf, type Request, type Service } from "./requests.ts";
 
 /** A pause lasts at least this time, and this many times as long as is usual. */
@@ -8,7 +8,6 @@ const [MIN_PAUSE_US, MIN_PAUSE_RATIO] = [1e6, 5];
 /** Fewer stalled requests can be slow by chance. */
 const MIN_STALLED = 3;
 
-const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
 /** A paused process starts its spans late, but the client spans show when the requests were sent. */
 const arrivalOf = (request: Request): number =>
   request.endUs - Math.max(durationOf(request), callTimeOf(request));
@@ -22,7 +21,7 @@ export function markPauses(service: Service, toleranceUs: number): number {
   const mediansUs = new Map(
     Array.from(
       Map.groupBy(timed, ({ endpoint }) => endpoint),
-      ([endpoint, own]) => [endpoint, percentile(sortedOf(own.map(durationOf)), 0.5)],
+      ([endpoint, own]) => [endpoint, medianOf(own.map(durationOf))],
     ),
   );
   const stalled = [...Map.groupBy(timed, ({ instance }) => instance).values()]

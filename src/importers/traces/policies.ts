@@ -15,7 +15,9 @@ import { callsOf, rootOf, type Endpoint, type Request } from "./requests.ts";
 import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
 
 export const callTimeOf = ({ sentUs, receivedUs }: Request): number => receivedUs - sentUs;
+export const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
 export const sortedOf = (values: readonly number[]): Float64Array => new Float64Array(values).sort();
+export const medianOf = (values: readonly number[]): number => percentile(sortedOf(values), 0.5);
 
 /** A server span that outlasts its abandoned call by this fraction, and by this time, did not end with it. */
 const [OUTLASTING, MIN_OUTLASTING_US] = [1.05, 5_000];
@@ -233,7 +235,7 @@ export function longTimeoutOf(slowestUs: number): string {
   return slowestUs < 15e6 ? "30s" : `${Math.ceil(slowestUs / 30e6)}min`;
 }
 
-/** A timeout that the traces allow, and that is as low as an operator might set it. */
+/** Returns the lowest plausible timeout that the traces allow. */
 const tightTimeoutOf = (slowestUs: number): string =>
   formatMeasured(Number(Math.max(10_000, 1.5 * slowestUs).toPrecision(2)));
 
@@ -412,7 +414,7 @@ export function findStricterPolicies(
     const limitUs =
       abandoned.length < MIN_OWN_FAILURES
         ? Infinity
-        : 1.25 * percentile(sortedOf(abandoned.map(callTimeOf)), 0.5) + toleranceUs;
+        : 1.25 * medianOf(abandoned.map(callTimeOf)) + toleranceUs;
     const slower = others.filter((call) => call.outage === undefined && callTimeOf(call) > limitUs);
     if (findingOf(policy, "timeout")!.basis !== "measured" || slower.length < MIN_OWN_FAILURES)
       policy.delete("timeout");

@@ -1,7 +1,7 @@
 /** Finds circuit breakers and retry budgets, which let a system recover at loads at which it otherwise would not. */
-import { countLeading, percentile, pluralize } from "../../base/index.ts";
+import { countLeading, pluralize } from "../../base/index.ts";
 import { formatMeasured } from "./distribution.ts";
-import { attemptsOf, sortedOf } from "./policies.ts";
+import { attemptsOf, medianOf, sortedOf } from "./policies.ts";
 import type { Request } from "./requests.ts";
 import type { Finding } from "./setting.ts";
 
@@ -69,9 +69,7 @@ function findBreaker(requests: readonly Request[], calls: readonly Request[]): P
     },
   );
   if (periods.length === 0) return undefined;
-  const openDuration = formatMeasured(
-    Number(percentile(sortedOf(periods.map(({ us }) => us)), 0.5).toPrecision(2)),
-  );
+  const openDuration = formatMeasured(Number(medianOf(periods.map(({ us }) => us)).toPrecision(2)));
   const skipped = periods.reduce((count, period) => count + period.skipped, 0);
   return {
     key: "circuitBreaker",

@@ -23,7 +23,15 @@ import {
   type Limit,
 } from "./concurrency-limit.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK, type Observation } from "./independence.ts";
-import { attemptsOf, callTimeOf, endsAtTimeout, lastAttemptOf, sortedOf } from "./policies.ts";
+import {
+  attemptsOf,
+  callTimeOf,
+  durationOf,
+  endsAtTimeout,
+  lastAttemptOf,
+  medianOf,
+  sortedOf,
+} from "./policies.ts";
 import { requestsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 import { quickFailuresOf } from "./shedding.ts";
 
@@ -148,7 +156,6 @@ const MAX_BYPASS = 0.02;
 /** The number of the busiest endpoints that are tried with a queue of their own. */
 const MAX_QUEUES = 8;
 
-const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
 const endpointOf = ({ endpoint }: Request): Endpoint => endpoint;
 const busyOf = (parts: readonly Part[]): number =>
   sum(parts.map(({ requests, queuedUs }) => sum(requests.map((one, at) => durationOf(one) - queuedUs[at]!))));
@@ -595,9 +602,7 @@ function findPoolInGaps(
  * or share a call while others are in flight, as with a try-lock or request coalescing.
  */
 function isQueueing(waitsUs: readonly number[], calls: readonly Request[], size: number): boolean {
-  return (
-    percentile(sortedOf(waitsUs), 0.9) >= (0.25 * percentile(sortedOf(calls.map(callTimeOf)), 0.5)) / size
-  );
+  return percentile(sortedOf(waitsUs), 0.9) >= (0.25 * medianOf(calls.map(callTimeOf))) / size;
 }
 
 /** Transactions are tested if this fraction of the attempts follow another one of their request. */
@@ -686,7 +691,7 @@ function findPoolBeforeSpans(
     .filter(({ caller }) => caller!.queuedUs === 0)
     .map(({ caller }) => leadEndOf(caller!) - caller!.startUs);
   const hasLead = leadsUs.length > 0 && percentile(sortedOf(leadsUs), 0.05) > 2 * (HANDOFF_US + toleranceUs);
-  const typicalUs = percentile(sortedOf(attempts.map(callTimeOf)), 0.5);
+  const typicalUs = medianOf(attempts.map(callTimeOf));
   let [handoffs, crossings, filled] = [0, 0, 0];
   const delayed: Request[] = [];
   /** For each handoff, the longest that its call can have waited. */

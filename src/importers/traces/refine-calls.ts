@@ -1,8 +1,8 @@
 /** Classifies the calls of a graph: timeouts, outages, background calls, retries and recursion. */
-import { formatList, groupDigits, percentile, pluralize, sum } from "../../base/index.ts";
+import { formatList, groupDigits, pluralize, sum } from "../../base/index.ts";
 import { alignProcesses, markClockSteps } from "./clock-steps.ts";
 import { markPauses } from "./pauses.ts";
-import { callTimeOf, linkRetries, markOutages, markTimeouts, sortedOf } from "./policies.ts";
+import { callTimeOf, linkRetries, markOutages, markTimeouts, medianOf } from "./policies.ts";
 import {
   callsOf,
   endpointsOf,
@@ -98,7 +98,6 @@ const MAX_LATE = 0.02;
 const hasResponse = (one: Request): boolean =>
   one.source === "server" && one.hasClientSpan && isSynchronous(one) && one.outcome === "ok";
 const excessOf = (call: Request): number => call.endUs - call.startUs - callTimeOf(call);
-const medianOf = (values: readonly number[]): number => percentile(sortedOf(values), 0.5);
 
 /** Returns the requests whose server spans are much longer than their successful calls. */
 export function lateEndsOf({ requests }: Endpoint): Request[] {

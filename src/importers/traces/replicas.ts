@@ -1,7 +1,7 @@
 /** Counts the replicas of a service, and checks that they share its load evenly. */
 import { ln, mean, percentile, sum } from "../../base/index.ts";
 import { Z } from "./concurrency-limit.ts";
-import { sortedOf } from "./policies.ts";
+import { medianOf, sortedOf } from "./policies.ts";
 import type { Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
 
@@ -53,7 +53,7 @@ export function replicasOf(requests: readonly Request[]): Replicas {
       imbalance,
     };
   }
-  const last = percentile(sortedOf(active.slice(-Math.ceil(active.length / 10))), 0.5);
+  const last = medianOf(active.slice(-Math.ceil(active.length / 10)));
   // A process that resumes can be a standby, or a replica that its callers use in turn.
   const idle = Math.round(
     sum(turns.flatMap((own) => own.slice(1).map(([first], at) => first - own[at]![1]))) / all.length,

@@ -1,7 +1,7 @@
 /** Finds the requests that a service rejected because too many were in flight. */
 import { createMoments, percentile, pushAll } from "../../base/index.ts";
 import { overlapsOf } from "./concurrency-limit.ts";
-import { sortedOf } from "./policies.ts";
+import { medianOf, sortedOf } from "./policies.ts";
 import { requestsOf, type Request, type Service } from "./requests.ts";
 
 export interface Shedding {
@@ -23,7 +23,7 @@ export function quickFailuresOf({ endpoints }: Service): Set<Request> {
     const failed = requests.filter(({ hasFailed, calls }) => hasFailed && calls.length === 0);
     if (failed.length === 0 || requests.every(({ hasFailed }) => hasFailed)) continue;
     const times = requests.filter(({ hasFailed }) => !hasFailed).map(({ startUs, endUs }) => endUs - startUs);
-    const limitUs = QUICK * percentile(sortedOf(times), 0.5);
+    const limitUs = QUICK * medianOf(times);
     pushAll(
       quick,
       failed.filter(({ startUs, endUs }) => endUs - startUs < limitUs),

@@ -142,7 +142,7 @@ export class SpanTable {
 /** Finds a row by its ID. It is a hash table with linear probing, because a `Map` would be larger than the spans. */
 export class RowIndex {
   readonly #table: SpanTable;
-  /** Each holds a row plus 1, or 0. */
+  /** An open-addressing hash table. Each slot holds a row index plus 1, or 0 if it is empty. */
   readonly #slots: Int32Array;
 
   constructor(table: SpanTable) {

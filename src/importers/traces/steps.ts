@@ -222,7 +222,7 @@ interface Outcomes {
   readonly aborted: readonly Request[];
 }
 
-/** Up to this many failed requests per successful one hardly change the load, wherever they fail. */
+/** Up to this ratio of failures to successes, the step that fails has a negligible effect on the load. */
 const MAX_AMBIGUOUS = 0.05;
 /** A smaller fraction of an endpoint's failures gets no step of its own. */
 const MIN_FAILURE_SHARE = 0.1;

@@ -39,7 +39,7 @@ export async function writeDesign(context: ReportContext, parts: readonly Report
   ];
 }
 
-/** Runs the scenario with the report's seed, and then with other small numbers. */
+/** Runs the scenario with `RUNS` seeds, starting with the report's. */
 function runSeeds({ subject, host, seed }: ReportContext): Promise<RunResult[]> {
   const jobs = seedsFrom(seed, RUNS).map((own) => ({ set: [], seed: own }));
   return runAll(host, variantJobs(subject.source), jobs, "Testing the guarantees");

@@ -27,7 +27,7 @@ export function sequenceBlocks(doc: ReportDocument, sequence: RequestSequence, r
     `A request that ${doc.link(`starts at ${formatTime(startUs)}`, { ...run, atUs: startUs })} and ${escape(outcome)} after ${formatTime(endUs - startUs)}.`,
     sequence.kind === "successful" &&
       "It was chosen because it reaches the most systems, so its latency might not be typical.",
-    "Times count from its start to the send of a call or the arrival of a response.",
+    "Times are relative to the start of the request, and show when each call was sent or each response arrived.",
     has("message") && "Messages between replicas can also serve other requests.",
     has("lost") && "A cross marks a message that is dropped.",
     omitted > 0 && `The diagram omits ${pluralize(omitted, "call or message", "calls or messages")}.`,

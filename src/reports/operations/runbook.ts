@@ -259,7 +259,7 @@ async function entrySection(
           actions.ranking,
           actions.set,
           "action",
-          `Each action is taken ${after(actions.atUs)} after the failure begins (assumed), and recovery counts from that beginning, at ${formatInstant(onsetUs)}.`,
+          `Each action is assumed to occur ${after(actions.atUs)} after the failure begins. Recovery time is measured from the start of the failure, at ${formatInstant(onsetUs)}.`,
         )),
     ...(harms.some(({ isUnsafe }) => isUnsafe)
       ? [blank("Restoring service does not repair lost or inconsistent data. How is it found and repaired?")]

@@ -18,7 +18,7 @@ import { speedupOf, variantOf, type Incident } from "./incident.ts";
 
 const STATUS_ORDER = ["failed", "degraded", "ok", "unknown"] as const;
 
-/** Returns the findings of the run, most severe first. Its own headline may not be about the incident. */
+/** Returns the findings of the run, most severe first. The run's headline may be unrelated to the incident. */
 export function findingsOf({ observed }: Incident): Conclusion[] {
   const { summary } = observed.report;
   return STATUS_ORDER.flatMap((wanted) =>

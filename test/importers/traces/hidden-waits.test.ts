@@ -147,7 +147,7 @@ describe("a lock", () => {
     },
   );
 
-  it("across calls to two services does not leave the steps measured", async () => {
+  it("across calls to two services prevents marking the steps as measured", async () => {
     const { text } = await importedSpans(
       locked(1_000, 100, 0.3, (_, from, to) => [
         query(from, 0.7 * from + 0.3 * to),

@@ -864,7 +864,7 @@ it("reads all of a gzip stream that other bytes follow", async () => {
   expect(system.summary).toContain("300 spans");
 });
 
-it("does not take a pause for a lower limit", async () => {
+it("does not mistake a pause for a lower concurrency limit", async () => {
   const free = Array.from({ length: 8 }, () => 0);
   const { at } = await importedSpans(
     traces(2_500, 50, (t, _, random) => {
@@ -1474,7 +1474,7 @@ describe("a recording that ends while an overloaded endpoint has a backlog", () 
     ).filter(({ to }) => to < 60_000);
   }
 
-  it("has the load and the mix of the time before the unfinished requests", async () => {
+  it("infers the rate and mix from the period before the unfinished requests", async () => {
     const { at, notes } = await importedSpans(
       overloaded((t, start) => ({
         ...web(t, start + 102, [call("web", db(t + 2, start + 100))]),
