@@ -1279,3 +1279,22 @@ it.each([
   const result = await run("\n  seeds: 5\n  require: metric(latency max) < 1s", QUEUE.replace("100/s", rate));
   expect(column(result)[0]!.status).toBe(status);
 });
+
+it("reports a growing backlog if every requirement has an end time", async () => {
+  const result = await run(
+    `
+  seeds: 3
+  candidates: { one: {}, three: { services.worker.replicas: 3 } }
+  require: metric(availability from 1s to 5s) > 99%`,
+    `
+prices: { replicaHour: 0.10 }
+services:
+  api: { serviceTime: 1ms, calls: q }
+  q: { program: queue, consumer: worker }
+  worker: { concurrency: 1, serviceTime: 40ms }
+clients: { users: { calls: api, rate: 50/s, mix: { write: 100 } } }
+run: { until: 6s }`,
+  );
+  expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], []]);
+  expect(JSON.stringify(result.risks)).toContain("keeps growing");
+});

@@ -1,6 +1,6 @@
 /** Derives a study's matrix, Pareto front, sensitivity points and trade-off points from its runs. */
 import { isDeepEqual, mean, sum } from "../../base/index.ts";
-import { worstVerdict, type Verdict } from "../../scenario/index.ts";
+import { isCostMetric, worstVerdict, type Verdict } from "../../scenario/index.ts";
 import type { SampleMean } from "../statistics/sample-mean.ts";
 import { checkVerdictsOf } from "./checks.ts";
 import { isBinary, magnitudeOf, type Criterion } from "./criteria.ts";
@@ -216,6 +216,11 @@ export function analyzeStudy(
             ...perturbations[index]!,
           };
         });
+        // A cost that the runs leave open has no elasticity either.
+        const settled = changes.filter(
+          ({ column, at }) =>
+            !isCostMetric(column.metric ?? "") || matrix[candidate]![at]!.status !== "unknown",
+        );
         return {
           kind: "setting",
           candidate,
@@ -223,12 +228,14 @@ export function analyzeStudy(
           results: changes.flatMap(({ at, before, after, values }) =>
             [before, after].map((outcome, side) => ({ column: at, value: values[side]!, outcome })),
           ),
-          isUndecided: changes.some(
-            ({ column, before, after }) =>
-              before.estimate?.value === Infinity ||
-              compareOutcomes(column, before, after, level).order === "unknown",
-          ),
-          effects: changes.flatMap(({ column, at, before, after, values, relativeStep }) =>
+          isUndecided:
+            settled.length < changes.length ||
+            changes.some(
+              ({ column, before, after }) =>
+                before.estimate?.value === Infinity ||
+                compareOutcomes(column, before, after, level).order === "unknown",
+            ),
+          effects: settled.flatMap(({ column, at, before, after, values, relativeStep }) =>
             effectOf(at, before, after).map((effect) => ({
               ...effect,
               values,

@@ -14,6 +14,7 @@ import {
   growingBacklog as findGrowingBacklog,
   hasLoadEnded,
   isDelayed,
+  isOpenEnded,
   limitsCount,
   Topology,
   type Measurement,
@@ -312,8 +313,9 @@ function measure(
   });
   const skipped = findSkippedFaults(scenario, seed, cluster).find(({ isPartial }) => !isPartial);
   const hasEnded = !hasLoad(scenario) || hasLoadEnded(cluster, untilUs - 1);
+  // Only a requirement without an end time examines the backlogs.
   const growingBacklog =
-    claims.length === 0 || hasEnded
+    hasEnded || !claims.some(isOpenEnded)
       ? findGrowingBacklog(cluster)
       : report.claims.find((claim) => claim.growingBacklog !== undefined)?.growingBacklog;
   const repairUs = repairTimeUs(scenario);
