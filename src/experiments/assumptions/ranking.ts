@@ -219,7 +219,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       ...(this.#plan.omitted.length === 0
         ? []
         : [
-            `The search stops at the estimated capacity. That estimate omits ${formatList(this.#plan.omitted)}.`,
+            `The search stops at the estimated capacity, or at ${Math.round(loadFactorOf(MAX_STEP))} times the load. That estimate omits ${formatList(this.#plan.omitted)}.`,
           ]),
       ...(this.#plan.rates.length > 1
         ? ["Each load is the total of all client groups, in their recorded proportions."]

@@ -11,6 +11,7 @@ import {
 } from "../../base/index.ts";
 import { findRateRange } from "./changes.ts";
 import { overlapsOf, Z } from "./concurrency-limit.ts";
+import { hasOutliers } from "./pauses.ts";
 import { attemptsOf, durationOf, medianOf, sortedOf } from "./policies.ts";
 import { endpointsOf, labelOf, rootOf, type CallGraph, type Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
@@ -49,6 +50,8 @@ const MIN_REQUESTS = 5;
 /** The coefficient of variation of the times between arrivals is 1 for Poisson arrivals. */
 const [EVEN_VARIATION, BURSTY_VARIATION] = [0.4, 1.6];
 const MIN_SPACING_SAMPLES = 50;
+/** A clock step of up to this fraction of the recording hardly changes the rate. */
+const MAX_STALL = 0.05;
 
 /** What is known about requests that are missing from the traces. */
 export interface Coverage {
@@ -184,6 +187,10 @@ export function inferLoad(
     const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}`;
     if (some.some(({ isMistimed }) => isMistimed))
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
+    if (gapsUs.some((us) => us > MAX_STALL * (toUs - fromUs)) && hasOutliers(recorded)) {
+      const detail = `${evidence}; it is higher if a clock step stretched the slowest request`;
+      return { value, perSecond: own, basis: "assumed", detail };
+    }
     if (weightDoubt !== undefined)
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}; ${weightDoubt}` };
     const loss = isDamaged ? "a file is damaged" : hasLostCallers && "the spans of some callers are missing";

@@ -43,6 +43,7 @@ import {
   type ServerLimit,
 } from "./queueing.ts";
 import { findProtection } from "./protection.ts";
+import { hasOutliers } from "./pauses.ts";
 import { attemptsByCaller, isSynchronous, lateEndsOf, refineCalls } from "./refine-calls.ts";
 import { replicasOf } from "./replicas.ts";
 import {
@@ -118,6 +119,8 @@ const CHANGED_ERRORS =
 const TRANSACTION =
   "the scenario releases a connection between calls, so its capacity is too high if a transaction holds it";
 const BYPASS = "its requests bypass the concurrency limit in the recording, but not in the scenario";
+const OUTLIERS =
+  "a few very slow requests take much of its time; if a pause or a clock step caused them, the capacity is too low";
 const LATE_ENDS =
   "spans continue long after the response; simulated callers wait for that time, but real ones did not";
 /** A limit is saturated if this fraction of the requests waits for it. */
@@ -421,12 +424,21 @@ class ModelBuilder {
             detail: "it is lower if the spans that end late hold no slot",
             alternative: Math.ceil(limit.atLeast / 2),
           }
-        : this.#reachedLimit(
-            limit,
-            this.#mayBePools.has(service)
-              ? "calls queued for it, or for as many connections per host"
-              : undefined,
-          );
+        : endpointsOf([service]).some((endpoint) =>
+              hasOutliers(endpoint.requests.filter((one) => limit.overlong?.has(one) !== true)),
+            )
+          ? {
+              value: limit.atLeast,
+              basis: "assumed",
+              detail: "a pause can also explain the few long waits",
+              alternative: UNLIMITED,
+            }
+          : this.#reachedLimit(
+              limit,
+              this.#mayBePools.has(service)
+                ? "calls queued for it, or for as many connections per host"
+                : undefined,
+            );
     const maxInFlight = this.#shedding.get(service)?.maxInFlight;
     const neededOf = (): number => Math.max(1, this.#neededSlots(requests, limit));
     const cause =
@@ -707,6 +719,7 @@ class ModelBuilder {
         ...(transactional.includes(endpoint) ? [TRANSACTION] : []),
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),
+        ...(hasOutliers(timed) ? [OUTLIERS] : []),
         ...(queue !== limit && queue?.isLifo === true
           ? ["its pool serves the oldest request first, not the latest"]
           : []),

@@ -1,5 +1,5 @@
 /** Finds the pauses of a process. The requests that a pause stalls look as if they had all waited for one slot. */
-import { percentile } from "../../base/index.ts";
+import { percentile, sum } from "../../base/index.ts";
 import { callTimeOf, durationOf, medianOf } from "./policies.ts";
 import { requestsOf, type Request, type Service } from "./requests.ts";
 
@@ -38,6 +38,25 @@ export function markPauses(service: Service, toleranceUs: number): number {
   return new Set(stalled).size;
 }
 
+/** An outlier lasts this many times the median. Fewer than `MAX_OUTLIERS` are too few to estimate their frequency. */
+const [MIN_OUTLIER_RATIO, MAX_OUTLIERS] = [10, 10];
+/** Outliers matter if they take this fraction of the time of all requests. */
+const MIN_OUTLIER_SHARE = 0.1;
+
+/** Returns whether a few requests of one endpoint take much of its time, as after a short pause or a clock step. */
+export function hasOutliers(requests: readonly Request[]): boolean {
+  if (requests.every((one) => durationOf(one) < MIN_PAUSE_US)) return false;
+  const durationsUs = requests
+    .filter(
+      (one) => one.outage === undefined && one.outcome === "ok" && one.source !== "lost" && !one.isMistimed,
+    )
+    .map(durationOf);
+  if (durationsUs.length === 0) return false;
+  const limitUs = Math.max(MIN_PAUSE_US, MIN_OUTLIER_RATIO * medianOf(durationsUs));
+  const outliersUs = durationsUs.filter((us) => us > limitUs);
+  return outliersUs.length < MAX_OUTLIERS && sum(outliersUs) > MIN_OUTLIER_SHARE * sum(durationsUs);
+}
+
 /** Returns the unusually long periods in which a process had requests but ended none, with those requests. */
 function findStalls(requests: Request[]): { requests: Request[]; stallUs: number }[] {
   requests.sort((a, b) => a.endUs - b.endUs);
@@ -46,7 +65,9 @@ function findStalls(requests: Request[]): { requests: Request[]; stallUs: number
     earliestUs = Math.min(earliestUs, arrivalOf(requests[at]!));
     stallsUs[at] = requests[at]!.endUs - Math.max(earliestUs, requests[at - 1]?.endUs ?? -Infinity);
   }
-  const limitUs = Math.max(MIN_PAUSE_US, MIN_PAUSE_RATIO * percentile(stallsUs.toSorted(), 0.99));
+  // In a short recording, the 99th percentile would be the pause itself.
+  const usualRank = Math.max(0.5, Math.min(0.99, 1 - MIN_STALLED / requests.length));
+  const limitUs = Math.max(MIN_PAUSE_US, MIN_PAUSE_RATIO * percentile(stallsUs.toSorted(), usualRank));
   // After the last arrival, only slow requests remain, so long gaps between their ends are normal.
   const lastArrivalUs = requests.reduce((us, one) => Math.max(us, arrivalOf(one)), -Infinity);
   return requests.flatMap(({ endUs }, at) =>

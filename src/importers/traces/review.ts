@@ -196,9 +196,12 @@ export function compareLatencies(
       formatPercent(simulatedRate, 1),
     ];
   });
+  const isTailJudged = latencies.some(
+    ({ requests, p99Us }) => requests >= MIN_REQUESTS.p99 && p99Us !== undefined,
+  );
   const fit =
     misfits.length === 0
-      ? "All endpoints with enough requests are within 10% at p50 and 25% at p99."
+      ? `All endpoints with enough requests are within 10% at p50${isTailJudged ? " and 25% at p99" : "; p99 was not judged"}.`
       : `The scenario is off by more than 10% at p50, by more than 25% at p99, or in its error rate for ${formatList(misfits)}.`;
   const verdict = latencies.some(({ requests }) => requests >= MIN_REQUESTS.p50)
     ? `${fit} A good fit at the recorded load does not validate predictions at other loads.`

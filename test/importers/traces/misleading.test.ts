@@ -1508,3 +1508,28 @@ describe("a recording that ends while an overloaded endpoint has a backlog", () 
     expect(notes).toMatch(/Messages have no consumer span: \d{3} messages to worker/);
   });
 });
+
+describe("at a light load", () => {
+  it("a pause in fewer than 100 requests shows no limit", async () => {
+    const { text, notes } = await importedSpans(
+      traces(80, 1, (t, _, random) =>
+        around(db(t, (t > 40_000 && t < 46_000 ? 46_000 : t) + workOf(random))),
+      ),
+    );
+    expect(notes).toContain("include a pause of");
+    expect(text).toContain("db:\n    concurrency: 10000 # assumed");
+    expect(text).not.toMatch(/=\d{4}ms/);
+  });
+
+  it("a clock step during one request leaves its service time and the rate assumed", async () => {
+    const { text, notes } = await importedSpans(
+      traces(40, 0.5, (t, index, random) => {
+        const [from, to] = [t + (index > 20 ? 30_000 : 0), t + workOf(random) + (index >= 20 ? 30_000 : 0)];
+        return around(db(from, to));
+      }),
+    );
+    expect(notes).toContain("a few very slow requests take much of its time");
+    expect(text).toMatch(/rate: .* # assumed: .*clock step/);
+    expect(text).not.toMatch(/=\d{4,}ms.*# measured/);
+  });
+});
