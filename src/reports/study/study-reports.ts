@@ -94,7 +94,7 @@ export async function writeAdr(context: ReportContext): Promise<string[]> {
     "### Confirmation",
     ...(hasRequirements
       ? [
-          `\`lightcone study\` on ${escape(subject.argument.replace(/^.*[\\/]/, ""))}${subject.source.set.length === 0 ? "" : `, with ${escape(formatList(subject.source.set.map((one) => one.join("="))))},`} fails in CI unless ${chosen < 0 ? "some option" : "the chosen option"} meets every requirement.`,
+          `Run \`lightcone study\` on this scenario in CI${subject.source.set.length === 0 ? "" : `, with ${escape(formatList(subject.source.set.map((one) => one.join("="))))}`}. It fails unless ${chosen < 0 ? "some option" : "the chosen option"} meets every requirement.`,
         ]
       : []),
     blank("Which load test or failure drill confirms the simulation?"),
@@ -224,12 +224,20 @@ function argumentsOf(
     if (outcome.status !== undefined && outcome.status !== "met") return [];
     // A design that serves nothing is also fast and cheap, and has no stale reads.
     const shortfall = 1 - served[column.scenario]!;
+    const isDeciding =
+      outcome.status === "met" && candidates.some((other) => other.outcomes[at]!.status === "missed");
+    const meets = `Good, because it meets the requirement ${escape(columnLabel(result, column))}, with ${value}`;
     if (
       isBest &&
       shortfall > MAX_SHORTFALL &&
       !/^(?:availability|error-rate|goodput)/.test(column.metric ?? "")
-    )
-      return `Neutral, because ${label} is ${value}, but it serves ${formatPercent(shortfall, 0)} fewer requests in full than another option.`;
+    ) {
+      const busiest = candidates.find((other) => other.served[column.scenario] === 1)!;
+      const fewer = `it completes ${formatPercent(shortfall, 0)} fewer requests successfully than "${escape(busiest.name)}"`;
+      return isDeciding && verdict === "valid" && shortfall < 0.5
+        ? `${meets}, although ${fewer}.`
+        : `Neutral, because ${label} is ${value}, but ${fewer}.`;
+    }
     if (outcome.versusBest?.isContradicted === true)
       return `Undecided, because ${label} is ${value}${outcome.status === "met" ? ", which meets the requirement" : ""}, and ${versus}.`;
     if (outcome.transient !== undefined)
@@ -237,8 +245,7 @@ function argumentsOf(
     if (isBest && !(isTied && column.isRequired))
       return `Good, because it ${isTied ? "is among the best in" : "has the best"} ${label}: ${value}.`;
     const order = outcome.versusBest?.order;
-    if (outcome.status === "met" && candidates.some((other) => other.outcomes[at]!.status === "missed"))
-      return `Good, because it meets the requirement ${escape(columnLabel(result, column))}, with ${value}${order === "worse" ? `, although that is ${versus}` : ""}.`;
+    if (isDeciding) return `${meets}${order === "worse" ? `, although that is ${versus}` : ""}.`;
     if (order === "worse")
       return `${outcome.status === "met" ? "Neutral" : "Bad"}, because ${label} is ${value}, which is ${versus}${outcome.status === "met" ? " but meets the requirement" : ""}.`;
     if (outcome.versusBest === undefined && outcome.estimate !== undefined && orders.includes("noise"))

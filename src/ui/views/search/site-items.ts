@@ -34,6 +34,7 @@ const PAGES: readonly (readonly [title: string, hash: string, keywords: string])
     "OpenTelemetry, OTLP, Jaeger, Zipkin, Tempo, Kubernetes, Istio, digital twin",
   ],
   ["My work", "#/work", "drafts, saved runs, storage"],
+  ["Write a decision record", docHash("studies"), "ADR, MADR, ATAM, architecture decision, trade-off study"],
   ["Documentation", "#/docs", "help, manual, reference, docs"],
 ];
 
