@@ -28,6 +28,17 @@ const API = "api: { concurrency: 2, serviceTime: 200ms }";
 const users = (rate: string): string => `users: { calls: api, rate: ${rate}, policy: { timeout: 1min } }`;
 
 describe("capacity", () => {
+  it("finds the limit of a few closed-loop clients with long think times", async () => {
+    const text = await textOf(
+      "capacity",
+      `services: { api: { concurrency: 1, serviceTime: 20ms } }
+clients: { users: { calls: api, count: 1, thinkTime: 1s, policy: { timeout: 5s } } }
+run: { until: 20s }`,
+    );
+    // The slot serves 50 req/s, and each client sends 0.98. They lose 10% of that at 50 / 0.88 = 57 clients.
+    expectToContain(text, /saturates at (\S+) to (\S+) ×/, 57);
+  });
+
   it("ends the saturation range at a hard limit, and says when a shrinking load falls to it", async () => {
     const text = await textOf("capacity", small(API, users("20/s")), "-10%/month");
     // 2 slots of 200 ms carry 10 req/s, and ln(10 / 20) / ln 0.9 = 6.58.

@@ -651,7 +651,7 @@ class GrowthSearch {
     const from = ` from ${formatDuration(untilUs / 2)}`;
     const metrics = ["offered-load", "goodput", "availability", ...SIDE_EFFECTS].concat(
       this.#groups.flatMap(({ name }) =>
-        ["availability", "goodput"].map(
+        ["availability", "goodput", "latency mean"].map(
           (metric) => `${metric}${name === undefined ? "" : ` of ${name}`}${from}`,
         ),
       ),
@@ -688,9 +688,16 @@ class GrowthSearch {
           (result.metrics[namesOf(result, "goodput")[index + 1]!] ?? 0) /
           Math.max(1, Math.round(factor * count)),
         requests: result.coverage[namesOf(result, "availability")[index + 1]!]?.covered ?? 0,
+        latencyS: (result.metrics[namesOf(result, "latency mean")[index]!] ?? NaN) / 1_000,
       }));
       const noise = errors && errors * Math.sqrt(1 / now!.requests + 1 / usual!.requests);
-      return now!.perClient < Math.min(MIN_CLOSED_LOOP_SHARE, 1 - noise) * usual!.perClient;
+      // With long think times, a light run has too few requests to compare throughputs. By Little's law, the
+      // throughput that a client loses is also the fraction of its time that the added latency takes.
+      const lost = (now!.latencyS - (1 + noise) * usual!.latencyS) * now!.perClient;
+      return (
+        now!.perClient < Math.min(MIN_CLOSED_LOOP_SHARE, 1 - noise) * usual!.perClient ||
+        lost > 1 - MIN_CLOSED_LOOP_SHARE
+      );
     });
   }
 

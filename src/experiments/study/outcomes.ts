@@ -153,7 +153,7 @@ function withLongRuns(
     );
     if (failed >= 0)
       return undecided(
-        `it holds at first, but not from ${formatTime(later[failed]!.fromUs)} on in ${run}, where ${later[failed]!.evidence!}. ${advice}`,
+        `it ${status === "met" ? "holds" : "is borderline"} at first, but fails from ${formatTime(later[failed]!.fromUs)} on in ${run}, where ${later[failed]!.evidence!}. ${advice}`,
         failed,
       );
     // An event can be attributed to an early request, although it occurs later.

@@ -294,7 +294,9 @@ function compareWithEstimate(
       `The simulation saturates before the first estimated limit, ${estimate}. The estimates omit ${plan.hasClosedLoop ? "queueing" : "queueing, retries, uneven load and the settings listed under Assumptions"}, so the table is too optimistic.`,
     ];
   if (TOLERANCE * to < low)
-    return [`The simulation sustains more than the first estimated limit, ${estimate}.`];
+    return [
+      `The simulation sustains more than the first estimated limit, ${estimate}.${plan.hasClosedLoop ? " Closed-loop clients slow down gradually beyond it, and their total throughput stops growing." : ""}`,
+    ];
   if (high === Infinity) return [`The first estimated limit, ${estimate}, was not reached in simulation.`];
   if (from > high || to < low)
     return [

@@ -12,7 +12,7 @@ export function describeUserChanges(
   originalSeed?: string,
 ): readonly string[] {
   const values = set
-    .filter(([path]) => path !== "predict" && path !== "title")
+    .filter(([path]) => !["predict", "title", "study.cell"].includes(path))
     .flatMap(([path, value]) => {
       const param = params.find((one) => one.path === path) ?? findParam(params, path);
       if (param !== undefined && unchangedParams?.includes(param.name) === true) return [];
