@@ -73,19 +73,18 @@ async function runStudy(name: string, flags: StudyFlags): Promise<ExitCode> {
   const verdict = ended === undefined ? findings!.verdict : "unknown";
   const summary = result && summarizeStudy(result, findings!);
   const digest = digestResult([summary], ended === undefined);
+  const prefix = ended === undefined ? "" : "So far: ";
   if (json) {
     const record = resultRecordOf(
       source.value,
       flags,
       result === undefined ? "none" : `1 to ${result.seeds}`,
     );
-    printJson({ ...summary, verdict, ...record, digest, ended, wallMs });
+    const headline = summary && prefix + summary.headline;
+    printJson({ ...summary, headline, verdict, ...record, digest, ended, wallMs });
   } else if (result !== undefined) {
     const replay = replayHint(name, flags.set, findings!);
-    printLine(
-      [...describe(result, findings!, ended === undefined ? "" : "So far: "), ...replay].join("\n"),
-      false,
-    );
+    printLine([...describe(result, findings!, prefix), ...replay].join("\n"), false);
   }
   if (result?.columns.every(({ isRequired }) => !isRequired) === true)
     printLine("The study has no `require`, so no result can make this command fail.", true);

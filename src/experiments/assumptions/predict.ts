@@ -60,6 +60,8 @@ export const stallOf = (service: string, stretch = 1): string =>
 /** The recovery threshold is searched only if that takes about this many simulated calls, or fewer. */
 const MAX_CALLS = 3e7;
 const RUNS_PER_VARIANT = 7;
+/** It is not searched either if a run at the highest load would have fewer requests. The stall would hardly meet any. */
+const MIN_RUN_REQUESTS = 30;
 
 export function runAssumptionJob(
   source: SweepSource,
@@ -72,11 +74,14 @@ export function runAssumptionJob(
   const assumptions = openAssumptions(scenario);
   const callsPerRun = (sum(estimateCapacity(scenario).resources.map(({ load }) => load[1])) * RUN_US) / 1e6;
   const isTooLong = callsPerRun * RUNS_PER_VARIANT * (2 + 3 * assumptions.length) > MAX_CALLS;
+  const rates = ratesOf(scenario);
+  const topRate = sum(rates.map(([, rate]) => rate)) * Math.min(capacityOf(scenario), loadFactorOf(MAX_STEP));
+  const isTooSparse = rates.length > 0 && (topRate * RUN_US) / 1e6 < MIN_RUN_REQUESTS;
   return ok({
     assumptions,
-    rates: ratesOf(scenario),
+    rates,
     omitted: estimateCapacity(scenario).omitted,
-    stalled: isTooLong ? undefined : busiestCallee(scenario),
+    stalled: isTooLong || isTooSparse ? undefined : busiestCallee(scenario),
   });
 }
 
@@ -103,15 +108,21 @@ function ratesOf({ document }: Scenario): [path: string, perSecond: number][] {
   );
 }
 
+/** See `Prediction.capacity`. */
+function capacityOf(scenario: Scenario): number {
+  const { resources } = estimateCapacity(scenario);
+  return (
+    1 / resources.reduce((most, { utilization }) => Math.max(most, utilization?.[0] ?? 0), 1 / MAX_CAPACITY)
+  );
+}
+
 function predict(
   source: SweepSource,
   { set, stalled, expectedStep }: PredictionJob,
 ): Result<Prediction, readonly InputError[]> {
   const scenario = parseVariant(source, set);
   if (!scenario.ok) return scenario;
-  const { resources } = estimateCapacity(scenario.value);
-  const capacity =
-    1 / resources.reduce((most, { utilization }) => Math.max(most, utilization?.[0] ?? 0), 1 / MAX_CAPACITY);
+  const capacity = capacityOf(scenario.value);
   if (stalled === undefined) return ok({ capacity, step: undefined });
   const runner = new JobRunner();
   let errors: readonly InputError[] | undefined;

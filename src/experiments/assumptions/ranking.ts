@@ -142,7 +142,10 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       important,
       effects: new Map([
         ...important,
-        ...(knowsRecovery ? withoutEffect().map(({ setting }) => [setting, NO_EFFECT] as const) : []),
+        // If no variant has a capacity within the searched range, any setting can decide it.
+        ...(knowsRecovery && variants.some(({ capacity }) => capacity < MAX_CAPACITY)
+          ? withoutEffect().map(({ setting }) => [setting, NO_EFFECT] as const)
+          : []),
       ]),
       predictions: this.#describe(assumed, variants, knowsRecovery),
       loads: this.#loadsOf(variants, knowsRecovery),
@@ -187,7 +190,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
       `the capacity is ${this.#capacityOf(one)}${knowsRecovery ? `, and the recovery threshold is ${this.#thresholdOf(one)}` : ""}`;
     const scope =
       this.#plan.stalled === undefined
-        ? "The search for the recovery threshold was skipped, because the runs would take too long."
+        ? "The search for the recovery threshold was skipped, because this load needs runs that would take too long."
         : knowsRecovery
           ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of the service "${this.#plan.stalled}". This quick search can be off by 10 to 20%.`
           : `The recovery threshold is unknown: no load gave a healthy run after a stall of ${this.#plan.stalled}.`;
@@ -216,11 +219,14 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
             `The alternatives that were tried, alone or combined, give ${ranges.join(" and ")}. The evidence allows other values too.`,
           ]),
       scope,
+      ...(knowsRecovery
+        ? [
+            `The search stops at the estimated capacity, or at ${Math.round(loadFactorOf(MAX_STEP))} times the load.`,
+          ]
+        : []),
       ...(this.#plan.omitted.length === 0
         ? []
-        : [
-            `The search stops at the estimated capacity, or at ${Math.round(loadFactorOf(MAX_STEP))} times the load. That estimate omits ${formatList(this.#plan.omitted)}.`,
-          ]),
+        : [`The estimated capacity omits ${formatList(this.#plan.omitted)}.`]),
       ...(this.#plan.rates.length > 1
         ? ["Each load is the total of all client groups, in their recorded proportions."]
         : []),

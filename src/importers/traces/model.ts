@@ -129,6 +129,8 @@ const SATURATED = 0.9;
 const STABLE_LOAD = 0.8;
 /** A run has about this many requests, within these durations. */
 const [RUN_REQUESTS, MIN_RUN_S, MAX_RUN_S] = [5_000, 20, 120];
+/** At a low rate, a run is longer, up to this duration, so that it has this many requests. */
+const [MIN_RUN_REQUESTS, MAX_SPARSE_RUN_S] = [100, 7_200];
 
 /** Infers the system behind a call graph, and adds to the graph's notes. */
 export function inferModel(graph: CallGraph, coverage: Coverage): Model {
@@ -264,7 +266,12 @@ class ModelBuilder {
       });
     const perSecond = this.#addClients();
     this.#addNetwork();
-    const seconds = Math.min(MAX_RUN_S, Math.max(MIN_RUN_S, 10 * Math.ceil(RUN_REQUESTS / perSecond / 10)));
+    const secondsFor = (requests: number): number => 10 * Math.ceil(requests / perSecond / 10);
+    const seconds = Math.max(
+      MIN_RUN_S,
+      Math.min(MAX_RUN_S, secondsFor(RUN_REQUESTS)),
+      Math.min(MAX_SPARSE_RUN_S, secondsFor(MIN_RUN_REQUESTS)),
+    );
     this.#settings.set("run", { value: { until: `${seconds}s`, record: "metrics" } });
     const services = this.#services.map((service) => ({
       name: this.#names.get(service)!,
@@ -409,7 +416,8 @@ class ModelBuilder {
             ? "the workers"
             : undefined;
     const hasLateEnds = endpointsOf([service]).some((one) => lateEndsOf(one).length > 0);
-    if (limit.isReached && pools === undefined && hasLostSpans(requests))
+    const isBound = !limit.hasContention && (limit.releaseOffsetUs ?? limit.rival) === undefined;
+    if (limit.isReached && pools === undefined && isBound && hasLostSpans(requests))
       return {
         value: limit.atLeast,
         basis: "lower bound",

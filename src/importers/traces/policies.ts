@@ -40,6 +40,8 @@ export function lastAttemptOf(call: Request): Request {
 
 /** The durations of attempts that one timeout ended differ by less than this fraction. */
 const TIMEOUT_SPREAD = 0.05;
+/** Fewer failures can share a duration by chance. */
+const MIN_SERVER_TIMEOUTS = 5;
 
 /** Decides which attempts from one service to another timed out, where their spans do not say. */
 export function markTimeouts(attempts: readonly Request[]): void {
@@ -63,6 +65,24 @@ export function markTimeouts(attempts: readonly Request[]): void {
   const medianUs = percentile(times, 0.5);
   if (2 * successes.filter((us) => us >= medianUs).length < late.length)
     for (const attempt of late) attempt.outcome = "timeout";
+}
+
+/** Returns the duration of an endpoint's own failures, if they share one that its successes do not exceed. */
+export function serverTimeoutOf(requests: readonly Request[]): number | undefined {
+  const failed = requests.filter(
+    ({ hasFailed, outcome, source, calls }) =>
+      hasFailed && outcome === "error" && source === "server" && calls.every((call) => call.outcome === "ok"),
+  );
+  if (failed.length < MIN_SERVER_TIMEOUTS) return undefined;
+  const successes = sortedOf(requests.filter(({ outcome }) => outcome === "ok").map(durationOf));
+  if (successes.length === 0) return undefined;
+  const slowestUs = (1 - TIMEOUT_SPREAD) * percentile(successes, 0.995);
+  const times = sortedOf(failed.map(durationOf).filter((us) => us >= slowestUs));
+  if (times.length < MIN_SERVER_TIMEOUTS) return undefined;
+  const isTimeout =
+    percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * times[0]! &&
+    times[0]! > (1 + 2 * TIMEOUT_SPREAD) * percentile(successes, 0.5);
+  return isTimeout ? percentile(times, 0.5) : undefined;
 }
 
 /**

@@ -12,8 +12,15 @@ import {
   sum,
 } from "../../base/index.ts";
 import { peakOverlap, Z } from "./concurrency-limit.ts";
-import { fitDistribution } from "./distribution.ts";
-import { endsAtTimeout, lastAttemptOf, MIN_SURPRISE, sortedOf, surpriseOf } from "./policies.ts";
+import { fitDistribution, formatMeasured } from "./distribution.ts";
+import {
+  endsAtTimeout,
+  lastAttemptOf,
+  MIN_SURPRISE,
+  sortedOf,
+  surpriseOf,
+  serverTimeoutOf,
+} from "./policies.ts";
 import { leadEndOf } from "./queueing.ts";
 import { callsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 
@@ -145,6 +152,11 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   const caveats = censored.length > MAX_CENSORED * calm.length ? [CENSORED] : [];
   if (finished.length < MIN_FALLBACKS && requests.length > 10 * finished.length)
     caveats.push("too few of its requests ended outside outages");
+  const timeoutUs = serverTimeoutOf(endpoint.requests);
+  if (timeoutUs !== undefined)
+    caveats.push(
+      `it fails after ${formatMeasured(timeoutUs)}, as with a server-side timeout, but the scenario's errors do not rise with the load; the recovery threshold can be far too high unless you give its callers that timeout`,
+    );
   const ended = requests.filter(
     (one) => (one.outage === undefined || calm === timed) && one.outcome !== "timeout",
   );

@@ -1533,3 +1533,16 @@ describe("at a light load", () => {
     expect(text).not.toMatch(/=\d{4,}ms.*# measured/);
   });
 });
+
+it("warns that a server-side timeout is not a constant error rate", async () => {
+  const acquire = slots(4);
+  const { text, notes } = await importedSpans(
+    traces(2_000, 25, (t, _, random) => {
+      const work = workOf(random);
+      const to = acquire(t, work) + work;
+      return around(to - t > 200 ? db(t, t + 200, { error: "failed" }) : db(t, to));
+    }),
+  );
+  expect(notes).toContain("db.get are approximate: it fails after 200ms, as with a server-side timeout");
+  expect(text).not.toMatch(/errorRate.*# measured/);
+});
