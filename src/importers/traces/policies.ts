@@ -40,8 +40,6 @@ export function lastAttemptOf(call: Request): Request {
 
 /** The durations of attempts that one timeout ended differ by less than this fraction. */
 const TIMEOUT_SPREAD = 0.05;
-/** Fewer failures can share a duration by chance. */
-const MIN_SERVER_TIMEOUTS = 5;
 
 /** Decides which attempts from one service to another timed out, where their spans do not say. */
 export function markTimeouts(attempts: readonly Request[]): void {
@@ -51,38 +49,37 @@ export function markTimeouts(attempts: readonly Request[]): void {
     if (attempt.outcome === "unanswered")
       attempt.outcome = hasStatus ? "timeout" : attempt.hasFailed ? "error" : "ok";
   markRelayedTimeouts(attempts);
-  const successes = sortedOf(attempts.filter(({ outcome }) => outcome === "ok").map(callTimeOf));
-  const slowestUs = successes.length === 0 ? Infinity : percentile(successes, 0.995);
-  const late = attempts.filter(
-    (one) =>
-      one.outcome === "error" &&
-      !(one.source === "server" && one.hasFailed) &&
-      callTimeOf(one) >= (1 - TIMEOUT_SPREAD) * slowestUs,
+  const errors = attempts.filter(
+    (one) => one.outcome === "error" && !(one.source === "server" && one.hasFailed),
   );
-  const times = sortedOf(late.map(callTimeOf));
-  if (late.length < 3 || percentile(times, 0.75) > (1 + TIMEOUT_SPREAD) * times[0]!) return;
-  // If all calls take about the same time, errors do too. A timeout would leave few successes that take as long.
-  const medianUs = percentile(times, 0.5);
-  if (2 * successes.filter((us) => us >= medianUs).length < late.length)
-    for (const attempt of late) attempt.outcome = "timeout";
+  for (const attempt of findTimedOut(errors, attempts, callTimeOf)) attempt.outcome = "timeout";
 }
 
-/** Returns the duration of an endpoint's own failures, if they share one that its successes do not exceed. */
+/** Returns the failures that share one duration, which the successes among `all` hardly reach. */
+function findTimedOut(
+  failures: readonly Request[],
+  all: readonly Request[],
+  timeOf: (request: Request) => number,
+): Request[] {
+  if (failures.length === 0) return [];
+  const successes = sortedOf(all.filter(({ outcome }) => outcome === "ok").map(timeOf));
+  const slowestUs = successes.length === 0 ? Infinity : percentile(successes, 0.995);
+  const late = failures.filter((one) => timeOf(one) >= (1 - TIMEOUT_SPREAD) * slowestUs);
+  const times = sortedOf(late.map(timeOf));
+  if (late.length < 3 || percentile(times, 0.75) > (1 + TIMEOUT_SPREAD) * times[0]!) return [];
+  // If all calls take about the same time, errors do too. A timeout would leave few successes that take as long.
+  const medianUs = percentile(times, 0.5);
+  return 2 * successes.filter((us) => us >= medianUs).length < late.length ? late : [];
+}
+
+/** Returns the time after which an endpoint fails requests itself, if it does. */
 export function serverTimeoutOf(requests: readonly Request[]): number | undefined {
   const failed = requests.filter(
     ({ hasFailed, outcome, source, calls }) =>
       hasFailed && outcome === "error" && source === "server" && calls.every((call) => call.outcome === "ok"),
   );
-  if (failed.length < MIN_SERVER_TIMEOUTS) return undefined;
-  const successes = sortedOf(requests.filter(({ outcome }) => outcome === "ok").map(durationOf));
-  if (successes.length === 0) return undefined;
-  const slowestUs = (1 - TIMEOUT_SPREAD) * percentile(successes, 0.995);
-  const times = sortedOf(failed.map(durationOf).filter((us) => us >= slowestUs));
-  if (times.length < MIN_SERVER_TIMEOUTS) return undefined;
-  const isTimeout =
-    percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * times[0]! &&
-    times[0]! > (1 + 2 * TIMEOUT_SPREAD) * percentile(successes, 0.5);
-  return isTimeout ? percentile(times, 0.5) : undefined;
+  const late = findTimedOut(failed, requests, durationOf);
+  return late.length === 0 ? undefined : medianOf(late.map(durationOf));
 }
 
 /**

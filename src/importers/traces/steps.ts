@@ -155,7 +155,7 @@ export function inferSteps(endpoint: Endpoint, context: StepContext): InferredSt
   const timeoutUs = serverTimeoutOf(endpoint.requests);
   if (timeoutUs !== undefined)
     caveats.push(
-      `it fails after ${formatMeasured(timeoutUs)}, as with a server-side timeout, but the scenario's errors do not rise with the load; the recovery threshold can be far too high unless you give its callers that timeout`,
+      `it fails after ${formatMeasured(timeoutUs)}, as with a server-side timeout; the scenario's errors do not rise with the load, so the recovery threshold can be far too high unless you give its callers that timeout`,
     );
   const ended = requests.filter(
     (one) => (one.outage === undefined || calm === timed) && one.outcome !== "timeout",
