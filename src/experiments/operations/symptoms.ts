@@ -25,7 +25,7 @@ export interface Symptom {
   /** The end of the first window in which the metric is abnormal, and its value there. */
   readonly first: { readonly toUs: number; readonly value: number };
   /** The most abnormal window, and the mean of the normal runs in it. */
-  readonly worst: { readonly toUs: number; readonly value: number; readonly normal: number };
+  readonly worst: Readonly<Record<"fromUs" | "toUs" | "value" | "normal", number>>;
 }
 
 /** The limits beyond which a value is abnormal, given the extremes of the normal runs. */
@@ -110,7 +110,13 @@ export function findSymptoms(
         return [];
       const [low, high] = limits(Math.min(...usual), Math.max(...usual), (toUs - fromUs) / 1e6);
       return value < low || value > high
-        ? { toUs, value, normal: mean(rows[at]!.length > 0 ? rows[at]! : usual), isRise: value > high }
+        ? {
+            fromUs,
+            toUs,
+            value,
+            normal: mean(rows[at]!.length > 0 ? rows[at]! : usual),
+            isRise: value > high,
+          }
         : [];
     });
     const [first] = abnormal;

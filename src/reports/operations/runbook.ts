@@ -324,7 +324,7 @@ function symptomTable({ doc }: ReportContext, entry: Entry, entries: readonly En
       return [
         escape(one.label),
         doc.link(formatValue(one.worst.normal, one), { ...at, set: study.normal }),
-        doc.link(formatValue(one.worst.value, one), at),
+        `${doc.link(formatValue(one.worst.value, one), at)} (${[one.worst.fromUs, one.worst.toUs].map((us) => formatTime(us - study.onsetUs!)).join(" to ")})`,
         formatTime(one.first.toUs - study.onsetUs!),
         ...(others.length === 0
           ? []
@@ -351,12 +351,13 @@ function symptomTable({ doc }: ReportContext, entry: Entry, entries: readonly En
       [
         "Metric",
         "Normal",
-        "At its worst",
+        "In its worst window",
         "Abnormal within",
         ...(others.length === 0 ? [] : ["Other failures with it"]),
       ],
       rows,
     ),
+    "Times are relative to the start of the failure. Each value covers a whole window, so a short peak can be much higher. A request can fail or end after the system has recovered.",
     ...list(lookalikes),
   ];
 }
