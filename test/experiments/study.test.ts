@@ -1213,7 +1213,7 @@ it("does not pass a design whose clients stop before the fault", async () => {
   );
   expect(column(result)[0]).toMatchObject({
     status: "unknown",
-    reason: "all clients stop before the first fault, at 5s",
+    reason: "all clients stop before the fault at 5s",
   });
 });
 
@@ -1297,4 +1297,20 @@ run: { until: 6s }`,
   );
   expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], []]);
   expect(JSON.stringify(result.risks)).toContain("keeps growing");
+});
+
+it.each([
+  ["", "{ at: 2s, load: users, to: 0/s }, { at: 3s, crash: api }", "all clients stop before the fault at 3s"],
+  [
+    "until: 2s,",
+    "{ at: 1s, pause: api, for: 5ms }, { at: 3s, crash: api }",
+    "all clients stop before the fault at 3s",
+  ],
+  ["from: 3s,", "{ at: 1s, crash: api, for: 1s }", "all faults end before the clients start, at 3s"],
+])("does not pass an outage that no request meets: %s %s", async (times, faults, reason) => {
+  const result = await run(
+    "\n  seeds: 3\n  require: metric(availability) > 99%",
+    `\nservices: { api: { serviceTime: 1ms } }\nclients: { users: { calls: api, ${times} rate: 100/s } }\nfaults: [${faults}]\nrun: { until: 6s }`,
+  );
+  expect(column(result)[0]).toMatchObject({ status: "unknown", reason });
 });

@@ -28,6 +28,23 @@ const API = "api: { concurrency: 2, serviceTime: 200ms }";
 const users = (rate: string): string => `users: { calls: api, rate: ${rate}, policy: { timeout: 1min } }`;
 
 describe("capacity", () => {
+  it("finds the limit of a bulkhead whose queue fills too slowly for a run", async () => {
+    const text = await textOf(
+      "capacity",
+      `services:
+  api:
+    concurrency: 64
+    endpoints:
+      view: { serviceTime: 2ms }
+      order: { call: pay, policy: { timeout: 10s, bulkhead: { maxConcurrent: 10, queueSize: 1000 } } }
+  pay: { concurrency: 100, serviceTime: 5s }
+clients: { users: { calls: api, rate: 20/s, mix: { view: 98, order: 2 }, policy: { timeout: 30s } } }
+run: { until: 20s }`,
+    );
+    // 10 slots of 5 s carry 2 orders per second, which are 2% of 100 requests.
+    expect(text).toMatch(/saturates at (?:\S+ to )?100 req\/s/);
+  });
+
   it("finds the limit of a few closed-loop clients with long think times", async () => {
     const text = await textOf(
       "capacity",
@@ -545,7 +562,7 @@ clients: { u: { calls: api, rate: 20/s, until: 10s, policy: { timeout: 1s } } }
 faults: [{ at: 9s, crash: api }]
 run: { until: 15s }`,
     );
-    expect(text).toContain("| Error rate of calls from u to api | 0% | 100% |");
+    expect(text).toContain("| Error rate of calls from u to api | 0% | 100% (");
     expect(text).not.toContain("Rate of completed calls");
   });
 
@@ -613,9 +630,11 @@ run: { until: 30s }`,
     expect(text).toContain("Of 3 simulated failures, **2 cause significant harm");
     expect(text).toContain("No significant harm on their own: pause db for 1 ms at 9 s");
     const [, crash, errors] = text.split("## Failure ");
-    expect(crash).toMatch(/\| Error rate of calls from web to db \| 0% \| 100% \| .* \| none \|/);
+    expect(crash).toMatch(
+      /\| Error rate of calls from web to db \| 0% \| 100% \(.* to .*\) \| .* \| none \|/,
+    );
     expect(errors).toMatch(
-      /\| Error rate of calls from users to web \| 0% \| 100% \| 200 ms \| failure 1 \|/,
+      /\| Error rate of calls from users to web \| 0% \| 100% \(0 ms to 200 ms\) \| 200 ms \| failure 1 \|/,
     );
     // Each action is taken after a third of the remaining 12 s or 9 s.
     expect(crash).toMatch(/---.*\n\| Start the crashed nodes.* \| 5 of 5 \| 4(\.[01]\d*)? s/);

@@ -13,12 +13,14 @@ import {
   growingBacklog,
   growingInFlight,
   initialReplicasOf,
+  isSystem,
   largeBacklog,
   measureSlos,
   peakRate,
   sizePathOf,
   sparesOf,
   systemsOf,
+  Topology,
   valueAtPath,
   withSimulatedValues,
   type CapacityEstimate,
@@ -370,7 +372,10 @@ function planGrowth(
   const { run, estimate } = atFull!;
   const result = run.result({ omitsRecovery: true });
   const measured = result.metrics;
-  const resources = limitsOf(estimate, estimateCapacity(initial.value), atLight!.estimate, lightFactor);
+  const resources = [
+    ...limitsOf(estimate, estimateCapacity(initial.value), atLight!.estimate, lightFactor),
+    ...(hasClosedLoop ? [] : bulkheadLimitsOf(full.value, estimate)),
+  ].sort((a, b) => (a.limit?.[0] ?? 0) - (b.limit?.[0] ?? 0));
   const bySystem = Map.groupBy(resources, ({ system }) => system);
   const stuck = scaled.filter(({ name, reading }) => {
     const first = bySystem.get(name)?.[0];
@@ -426,31 +431,56 @@ function limitsOf(
   const [initialRows, lightRows] = [initial, light].map(
     ({ resources }) => new Map(resources.map((one) => [keyOf(one), one])),
   );
-  return full.resources
-    .flatMap((row): ResourceLimit | [] => {
-      const { system, resource, units, utilization: estimated, includesWaiting = false } = row;
-      const simulated = isSaturated ? undefined : row.simulated?.utilization;
-      const isMeasured = !!simulated && (estimated === undefined || estimated[1] > MAX_SPREAD * estimated[0]);
-      const used: Bounds | undefined = isMeasured ? [simulated, simulated] : estimated;
-      if (resource === undefined || used?.[1] === 0) return [];
-      const growth = units! / (initialRows!.get(keyOf(row))?.units ?? units!);
-      const lighter = lightRows!.get(keyOf(row));
-      const [factor, base] = isThrottled ? [lightFactor, lighter?.utilization] : [1, used];
-      // A measurement includes work that does not grow with the load, such as heartbeats.
-      const slope = ((simulated ?? 0) - (lighter?.simulated?.utilization ?? 0)) / (1 - lightFactor);
-      const extrapolated = 1 + (1 - (simulated ?? 0)) / slope;
-      const measuredLimit: Bounds | undefined =
-        slope > 0 && slope < Infinity ? [extrapolated, extrapolated] : undefined;
-      return {
-        system,
-        resource,
-        includesWaiting,
-        isMeasured,
-        utilization: used && [used[0] * growth, used[1] * growth],
-        limit: isMeasured ? measuredLimit : base && [factor / base[1], factor / base[0]],
-      };
-    })
-    .sort((a, b) => (a.limit?.[0] ?? 0) - (b.limit?.[0] ?? 0));
+  return full.resources.flatMap((row): ResourceLimit | [] => {
+    const { system, resource, units, utilization: estimated, includesWaiting = false } = row;
+    const simulated = isSaturated ? undefined : row.simulated?.utilization;
+    const isMeasured = !!simulated && (estimated === undefined || estimated[1] > MAX_SPREAD * estimated[0]);
+    const used: Bounds | undefined = isMeasured ? [simulated, simulated] : estimated;
+    if (resource === undefined || used?.[1] === 0) return [];
+    const growth = units! / (initialRows!.get(keyOf(row))?.units ?? units!);
+    const lighter = lightRows!.get(keyOf(row));
+    const [factor, base] = isThrottled ? [lightFactor, lighter?.utilization] : [1, used];
+    // A measurement includes work that does not grow with the load, such as heartbeats.
+    const slope = ((simulated ?? 0) - (lighter?.simulated?.utilization ?? 0)) / (1 - lightFactor);
+    const extrapolated = 1 + (1 - (simulated ?? 0)) / slope;
+    const measuredLimit: Bounds | undefined =
+      slope > 0 && slope < Infinity ? [extrapolated, extrapolated] : undefined;
+    return {
+      system,
+      resource,
+      includesWaiting,
+      isMeasured,
+      utilization: used && [used[0] * growth, used[1] * growth],
+      limit: isMeasured ? measuredLimit : base && [factor / base[1], factor / base[0]],
+    };
+  });
+}
+
+/**
+ * Returns the limits of the bulkheads through which a service receives all of its load, by Little's law. The queue of a
+ * bulkhead can fill too slowly for a run to show it.
+ */
+function bulkheadLimitsOf(scenario: Scenario, { resources }: CapacityEstimate): ResourceLimit[] {
+  const { edges } = new Topology(scenario);
+  return Array.from(Map.groupBy(edges, ({ to }) => to.name)).flatMap(([callee, [edge, ...others]]) => {
+    const { from, policy } = edge!;
+    if (policy?.bulkhead === undefined || others.length > 0 || !isSystem(from)) return [];
+    const { load, demandUs } =
+      resources.find(({ system, resource }) => system === callee && resource === "concurrency") ?? {};
+    if (load === undefined || demandUs === undefined || load[0] * demandUs[0] === 0) return [];
+    const slots = policy.bulkhead.maxConcurrent * initialReplicasOf(from).length;
+    const [low, high] = ([0, 1] as const).map(
+      (end) => (load[end] * Math.min(demandUs[end], policy.timeoutUs, policy.deadlineUs)) / 1e6 / slots,
+    ) as [number, number];
+    return {
+      system: from.name!,
+      resource: `bulkhead for ${callee!}`,
+      includesWaiting: true,
+      isMeasured: false,
+      utilization: [low, high] as const,
+      limit: [1 / high, 1 / low] as const,
+    };
+  });
 }
 
 /** The outcome of one run. Only its second half counts, which leaves out the warm-up. */

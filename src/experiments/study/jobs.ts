@@ -253,7 +253,12 @@ function measure(
           CLIENT_OUTCOME.test(name) && (describeStalledClients(scenario, of) ?? describeIdleFaults(scenario)),
       )
       .find((text) => typeof text === "string");
-    if (stalled !== undefined && result?.verdict === "valid")
+    // The direction of a compound requirement is not known, so it can also fail because of the stalled client.
+    if (
+      stalled !== undefined &&
+      result !== undefined &&
+      (result.verdict === "valid" || objective === undefined)
+    )
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };
     const short = requests.map(whyShort).find(Boolean);
     if (short !== undefined && result?.verdict !== "invalid")

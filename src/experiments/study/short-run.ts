@@ -130,14 +130,35 @@ export function loadEndOf({ document }: Scenario): number {
   );
 }
 
-/** Describes faults that no request can meet, because all clients stop before the first one. */
+/** The faults that test availability, and therefore need requests. */
+const OUTAGES = ["crash", "pause", "partition", "isolate", "cut"];
+
+/** Describes faults that no request can meet, because they begin after the load or end before it. */
 export function describeIdleFaults(scenario: Scenario): string | undefined {
-  const firstUs = scenario.document.faults.reduce(
-    (us, { at, disabled }) => (disabled ? us : Math.min(us, meanUs(at))),
+  const { document, untilUs } = scenario;
+  const groups = clientGroupsOf(document);
+  const enabled = document.faults.filter(({ at, disabled }) => !disabled && meanUs(at) < untilUs);
+  const loads = enabled.filter((fault) => "load" in fault).sort((a, b) => meanUs(a.at) - meanUs(b.at));
+  const faults = enabled.filter((fault) => !("load" in fault));
+  const stopsUs = groups.map(({ name, workload }) => {
+    const last = loads.findLast(({ load }) => load.includes(name ?? "clients"));
+    const stopUs = last?.to === 0 && last.for === undefined ? meanUs(last.at) + last.ramp : Infinity;
+    return Math.min(stopUs, (workload as { until?: number }).until ?? Infinity);
+  });
+  const late = faults.filter(({ at }) => stopsUs.every((us) => us <= meanUs(at)));
+  const idle =
+    late.length === faults.length ? late[0] : late.find((one) => OUTAGES.some((kind) => kind in one));
+  if (idle !== undefined)
+    return `all clients stop before the fault at ${formatDuration(Math.round(meanUs(idle.at)))}`;
+  const startUs = groups.reduce(
+    (us, { workload }) => Math.min(us, (workload as { from?: number }).from ?? 0),
     Infinity,
   );
-  return firstUs < Infinity && loadEndOf(scenario) <= firstUs
-    ? `all clients stop before the first fault, at ${formatDuration(Math.round(firstUs))}`
+  const endsEarly = (fault: (typeof faults)[number]): boolean =>
+    fault.every === undefined &&
+    meanUs(fault.at) + (("for" in fault ? fault.for : undefined) ?? Infinity) < startUs;
+  return faults.length > 0 && faults.every(endsEarly)
+    ? `all faults end before the clients start, at ${formatDuration(startUs)}`
     : undefined;
 }
 

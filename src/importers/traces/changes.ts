@@ -1,7 +1,8 @@
 /** Finds what changes during a recording, or with the load of another service. A scenario has only the average. */
-import { countLeading, mean, pow, standardDeviation, sum } from "../../base/index.ts";
+import { countLeading, mean, percentile, pow, standardDeviation, sum } from "../../base/index.ts";
+import { overlapsOf } from "./concurrency-limit.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK } from "./independence.ts";
-import { endsAtTimeout, surpriseOf } from "./policies.ts";
+import { endsAtTimeout, sortedOf, surpriseOf } from "./policies.ts";
 import { leadOf, type CallWaits } from "./queueing.ts";
 import { callsOf, type Endpoint, type Request } from "./requests.ts";
 
@@ -19,7 +20,10 @@ export function findChanges(
   waits: CallWaits,
   toleranceUs: number,
   others: readonly Record<"startsUs" | "endsUs", Float64Array>[],
-): Record<"work" | "errors" | "calls" | "hasRegularCalls" | "isShared" | "hasBadReplica", boolean> {
+): Record<
+  "work" | "errors" | "hasLoadErrors" | "calls" | "hasRegularCalls" | "isShared" | "hasBadReplica",
+  boolean
+> {
   const stride = Math.ceil(requests.length / MAX_OBSERVATIONS);
   const calm = requests.filter(
     (one, at) =>
@@ -65,6 +69,7 @@ export function findChanges(
   return {
     work: dependsOnLoad(works, slackUs + toleranceUs),
     errors: isUneven(inPeriods(own), hasError, MIN_ERROR_SURPRISE),
+    hasLoadErrors: failsUnderLoad(requests, new Set(own), toleranceUs),
     hasBadReplica: isUneven(
       [[...Map.groupBy(served, ({ instance }) => instance).values()]],
       hasError,
@@ -101,6 +106,37 @@ const hasError = ({ hasFailed, outcome }: Request): boolean => hasFailed || outc
 const differs = (count: number, total: number, share: number, minSurprise: number): boolean =>
   Math.abs(count - share * total) > MIN_SHIFT * share * total &&
   surpriseOf(count, total, share) > minSurprise;
+
+/** Returns whether the `judged` requests fail more often if they find more others in flight. */
+function failsUnderLoad(
+  requests: readonly Request[],
+  judged: ReadonlySet<Request>,
+  toleranceUs: number,
+): boolean {
+  if (!requests.some((one) => hasError(one) && judged.has(one))) return false;
+  const visits = Array.from(Map.groupBy(requests, ({ instance }) => instance).values()).flatMap((own) => {
+    own.sort((a, b) => a.startUs - b.startUs);
+    const counts = overlapsOf(
+      own.map(({ startUs }) => startUs),
+      own.map(({ endUs }) => endUs),
+      toleranceUs,
+    );
+    return own.flatMap((one, at) => (judged.has(one) ? { isError: hasError(one), load: counts[at]! } : []));
+  });
+  const loads = sortedOf(visits.map(({ load }) => load));
+  const share = visits.filter(({ isError }) => isError).length / visits.length;
+  return [0.25, 0.5, 0.75, 0.9].some((rank) => {
+    const splitLoad = percentile(loads, rank);
+    const [low, high] = [false, true].map((isHigh) => {
+      const part = visits.filter(({ load }) => load > splitLoad === isHigh);
+      return [part.filter(({ isError }) => isError).length, part.length] as const;
+    }) as [readonly [number, number], readonly [number, number]];
+    return (
+      high[0] > (1 + MIN_SHIFT) * share * high[1] &&
+      surpriseOf(...low, share) + surpriseOf(...high, share) > MIN_SURPRISE
+    );
+  });
+}
 
 /** Returns several divisions of requests into consecutive parts of equal size. */
 function inPeriods(requests: readonly Request[]): Request[][][] {

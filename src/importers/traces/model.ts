@@ -104,7 +104,7 @@ const LOCK = "entry-lock";
 const WORKERS = "workers";
 /** The number of other services with which a measured limit is tested for a shared resource. */
 const MAX_CONTENDED = 5;
-const RISING_ERRORS = "the error rate is constant, although requests are rejected more often under load";
+const RISING_ERRORS = "the error rate is constant, although requests fail more often under load";
 const CHANGED_WORK =
   "its service time or its limit changes during the recording, and the scenario has an average";
 const SHARED_WAITS = "its service time includes waits for the requests of another service";
@@ -715,7 +715,7 @@ class ModelBuilder {
       const single = body.length === 1 && typeof body[0] !== "string" ? body[0] : undefined;
       const value = readOnly === undefined ? (single ?? body) : { readOnly, ...(single ?? { steps: body }) };
       const noted = [
-        ...(hasRisingErrors ? [RISING_ERRORS] : []),
+        ...(hasRisingErrors || changes.get(endpoint)!.hasLoadErrors ? [RISING_ERRORS] : []),
         ...(changes.get(endpoint)!.work ? [CHANGED_WORK] : []),
         ...(changes.get(endpoint)!.errors && !hasRisingErrors ? [CHANGED_ERRORS] : []),
         ...(changes.get(endpoint)!.calls ? [CHANGED_CALLS] : []),

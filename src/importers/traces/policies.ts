@@ -40,6 +40,8 @@ export function lastAttemptOf(call: Request): Request {
 
 /** The durations of attempts that one timeout ended differ by less than this fraction. */
 const TIMEOUT_SPREAD = 0.05;
+/** A server-side timeout must explain more than this fraction of the server's failures. */
+const MIN_TIMED_OUT = 0.2;
 
 /** Decides which attempts from one service to another timed out, where their spans do not say. */
 export function markTimeouts(attempts: readonly Request[]): void {
@@ -79,7 +81,8 @@ export function serverTimeoutOf(requests: readonly Request[]): number | undefine
       hasFailed && outcome === "error" && source === "server" && calls.every((call) => call.outcome === "ok"),
   );
   const late = findTimedOut(failed, requests, durationOf);
-  return late.length === 0 ? undefined : medianOf(late.map(durationOf));
+  // Some random failures are as slow as the slowest successes.
+  return late.length <= MIN_TIMED_OUT * failed.length ? undefined : medianOf(late.map(durationOf));
 }
 
 /**
@@ -317,7 +320,44 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
   const whole = cut.size === 0 ? attempts : attempts.filter((one) => !cut.has(one));
   const policy: Findings = new Map([["timeout", withGrowth(latestTimeoutOf(whole, toleranceUs), chains)]]);
   if (cut.size >= MIN_OWN_FAILURES) policy.set("deadline", deadlineOf(calls, cut, toleranceUs));
-  return policy.set("retry", retryOf(chains, calls.length, cut));
+  const retry = retryOf(chains, calls.length, cut);
+  const timeout = findingOf(policy, "timeout")!;
+  if (timeout.basis === "measured" && endWithCallers(whole, toleranceUs)) {
+    policy.set("timeout", {
+      value: timeout.value,
+      basis: "assumed",
+      detail: "the calls ended at the end of their request's time, as with a propagated deadline",
+      alternative: longTimeoutOf(slowestOf(attempts)),
+    });
+    if (chains.every(({ length }) => length === 1))
+      retry.set("maxAttempts", {
+        value: 1,
+        basis: "lower bound",
+        detail: "no time was left for a retry",
+        alternative: 3,
+      });
+  }
+  return policy.set("retry", retry);
+}
+
+/** Returns whether abandoned attempts ended at the timeout of the request that made them, or a fixed time after its start. */
+function endWithCallers(attempts: readonly Request[], toleranceUs: number): boolean {
+  const abandoned = attempts.filter(({ outcome }) => outcome === "timeout");
+  const inherited = abandoned.filter(
+    (one) =>
+      endsAtTimeout(one.caller!) &&
+      one.caller!.endUs - one.receivedUs <= TIMEOUT_SPREAD * callTimeOf(one) + toleranceUs,
+  );
+  const spreadOf = (timeOf: (one: Request) => number): number => {
+    const times = sortedOf(abandoned.map(timeOf));
+    return percentile(times, 0.75) - percentile(times, 0.25);
+  };
+  return (
+    2 * inherited.length > abandoned.length ||
+    (abandoned.length >= MIN_OWN_FAILURES &&
+      spreadOf(callTimeOf) >
+        2 * spreadOf(({ receivedUs, caller }) => receivedUs - caller!.startUs) + toleranceUs)
+  );
 }
 
 /** What the calls from one service to another show about any policy that a manifest states for them. */

@@ -380,7 +380,7 @@ function assumptions({ plan, growth }: Projection): string[] {
     `Simulated limits are ranges over ${SEEDS} seeds. The system is saturated if a backlog keeps growing, if a quota is running out, if 5% more of the requests for one operation fail or are degraded, or if 2% of all work is skipped.`,
     plan.hasClosedLoop &&
       "Closed-loop clients grow in number and slow down instead of overloading the system. They count as saturated once each has lost 10% of its throughput.",
-    "Each estimated limit follows from the operational laws, and assumes that the earlier limits have been removed. The estimates omit the limits in call policies, such as bulkheads, but the runs include them.",
+    "Each estimated limit follows from the operational laws, and assumes that the earlier limits have been removed. The estimates omit the limits in call policies, except for a bulkhead through which a service receives all of its load. The runs include them, but can end before a long queue for a rare or slow call has filled.",
     scaled.length > 0 &&
       escape(
         `Limits and runs have autoscaled services at their maximum: ${formatList(scaled.map(({ name, maxReplicas }) => `${name} with ${pluralize(maxReplicas, "replica")}`))}. Today's utilization is that of the initial replicas. With fewer replicas, the SLO can be missed earlier.`,

@@ -110,7 +110,7 @@ describe("limits", () => {
         return db(t, t + workOf(random));
       }),
     );
-    expect(text).toMatch(/get: # assumed.*rejected more often under load/);
+    expect(text).toMatch(/get: # assumed.*fail more often under load/);
     expect(text).not.toContain("queueSize");
   });
 
@@ -1545,4 +1545,32 @@ it("warns that a server-side timeout is not a constant error rate", async () => 
   );
   expect(notes).toContain("db.get are approximate: it fails after 200ms, as with a server-side timeout");
   expect(text).not.toMatch(/errorRate.*# measured/);
+});
+
+it("does not mistake a propagated deadline for a timeout", async () => {
+  const { text } = await importedSpans(
+    traces(1_000, 5, (t, _, random) => {
+      const end = t + 10 + 320 * random();
+      const [to, failure] = end < t + 299 ? [end, {}] : [t + 299, { error: "deadline exceeded" }];
+      const children = [call("mid", db(t + 6 + 4 * random(), end), { to, ...failure })];
+      const mid = { service: "mid", name: "get", from: t + 1, to, children, ...failure };
+      return web(t, to + 2, [call("web", mid, failure)], failure);
+    }),
+  );
+  expect(text).toMatch(/timeout: 290ms # assumed: .*propagated deadline/);
+});
+
+it.each([
+  ["rise with the requests in flight", (inFlight: number) => 0.03 * inFlight, "assumed"],
+  ["are random", () => 0.4, "measured"],
+])("marks an endpoint whose errors %s", async (_, probabilityOf, basis) => {
+  const ends: number[] = [];
+  const { text } = await importedSpans(
+    traces(3_000, 30, (t, __, random) => {
+      const hasFailed = random() < probabilityOf(ends.slice(-30).filter((end) => end > t).length);
+      ends.push(t + workOf(random));
+      return db(t, ends.at(-1)!, hasFailed ? { error: "conflict" } : {});
+    }),
+  );
+  expect(text).toMatch(new RegExp(`errorRate: .* # ${basis}`));
 });
