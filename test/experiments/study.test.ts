@@ -1314,3 +1314,14 @@ it.each([
   );
   expect(column(result)[0]).toMatchObject({ status: "unknown", reason });
 });
+
+it("misses a latency limit in every run if most requests of closed-loop clients are rejected", async () => {
+  const result = await run(
+    "\n  seeds: 5\n  candidates: { queue: {}, shed: { services.api.queueSize: 0 } }\n  require: metric(latency p99) < 300ms",
+    `
+services: { api: { concurrency: 4, serviceTime: exponential(20ms) } }
+clients: { users: { calls: api, count: 20, thinkTime: 10ms, policy: { timeout: 5s } } }
+run: { until: 10s }`,
+  );
+  expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], ["queue"]]);
+});

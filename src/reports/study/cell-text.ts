@@ -66,7 +66,8 @@ export function formatStatus({ status, observations }: Outcome): string {
   const failed = observations.filter(({ verdict }) => verdict === "invalid").length;
   if (status === undefined || status === "unknown" || failed === 0 || failed === observations.length)
     return status ?? "";
-  const runs = `missed in ${failed} of ${observations.length} runs`;
+  const unknown = observations.filter(({ verdict }) => verdict === "unknown").length;
+  const runs = `missed in ${failed} of ${observations.length} runs${unknown === 0 ? "" : `, and unknown in ${unknown}`}`;
   return status === "missed" ? runs : `${status === "met" ? "met on average" : status}, ${runs}`;
 }
 

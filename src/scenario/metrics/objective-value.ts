@@ -624,7 +624,9 @@ function findOmission(
     const exceeds = (count: number): boolean =>
       exceedsUnserved(LATENCY.exec(name)?.[2] ?? "mean", covered, count);
     const longestMs = Math.max(...omissions.map(({ longestUs }) => longestUs)) / 1000;
-    return exceeds(omitted) ? { bound: exceeds(failing) ? Infinity : longestMs, note } : undefined;
+    const bound = exceeds(failing) ? Infinity : longestMs;
+    // The omitted requests can only make the latency worse.
+    return exceeds(omitted) && bound > value ? { bound, note } : undefined;
   }
   const counted = requests + countUnsent(request, false, run);
   const sent = counted / (counted + omitted);
