@@ -13,7 +13,7 @@ import { findRateRange } from "./changes.ts";
 import { overlapsOf, Z } from "./concurrency-limit.ts";
 import { hasOutliers } from "./pauses.ts";
 import { attemptsOf, durationOf, medianOf, sortedOf } from "./policies.ts";
-import { endpointsOf, labelOf, rootOf, type CallGraph, type Request } from "./requests.ts";
+import { endpointsOf, labelOf, rootOf, type CallGraph, type Endpoint, type Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
 
 export interface Load {
@@ -33,6 +33,8 @@ export interface Load {
   readonly weightOf: (request: Request) => number;
   /** Set if only some traces state a sampling rate, to a phrase on that. The other weights are then a guess. */
   readonly weightDoubt: string | undefined;
+  /** The endpoints of whose slowest requests many had not ended when the recording did, and are missing. */
+  readonly truncated: ReadonlySet<Endpoint>;
   /** The requests per second that one request between `fromUs` and `toUs` stands for. 0 if there is no rate. */
   readonly ratePerRequest: number;
   /** Returns the requests per second that some requests between `fromUs` and `toUs` stand for, each by its own trace. */
@@ -162,6 +164,11 @@ export function inferLoad(
     notes.push(
       `The latency${overloaded.length === 0 ? "" : ` of ${formatWordList(overloaded.map(labelOf))}`} grows throughout the recording, as it does if the load exceeds the capacity. The latency of the scenario then depends on the length of its run. Also record a lower load.`,
     );
+  const truncated = new Set(
+    isOverloaded || recordings.length > 1
+      ? []
+      : endpoints.filter((one) => isTruncated(one, fromUs, lastUs, endUs)),
+  );
   const bursts = periods.filter(([first]) => first!.startUs >= fromUs && first!.startUs <= toUs).length;
   const isChanging = bursts > 1 || (hasRate && findRateRange(recording, fromUs, toUs) !== undefined);
   if ((isChanging || variation > BURSTY_VARIATION) && !isDamaged)
@@ -193,6 +200,8 @@ export function inferLoad(
     }
     if (weightDoubt !== undefined)
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}; ${weightDoubt}` };
+    if (some.some(({ endpoint }) => truncated.has(endpoint)))
+      return { value, perSecond: own, basis: "assumed", detail: `${evidence}; ${UNFINISHED}` };
     const loss = isDamaged ? "a file is damaged" : hasLostCallers && "the spans of some callers are missing";
     if (loss !== false)
       return { value, perSecond: own, basis: "lower bound", detail: `${evidence}, but ${loss}` };
@@ -229,10 +238,30 @@ export function inferLoad(
     overload: isOverloaded ? { arrivalsUs: lastUs - fromUs, responsesUs: endUs - fromUs } : undefined,
     weightOf,
     weightDoubt,
+    truncated,
     ratePerRequest,
     typicalOf,
     rateOf,
   };
+}
+
+export const UNFINISHED = "slow requests that had not ended with the recording are missing";
+/** A recording is too short for an endpoint whose p90 latency exceeds this fraction of it. */
+const MAX_LATENCY_SHARE = 0.1;
+
+/**
+ * Returns whether an endpoint is slow for the length of a recording that stopped without waiting for its requests.
+ *
+ * @param lastUs - The last arrival.
+ * @param endUs - The last response.
+ */
+function isTruncated({ requests }: Endpoint, fromUs: number, lastUs: number, endUs: number): boolean {
+  const limitUs = MAX_LATENCY_SHARE * (endUs - fromUs);
+  const slow = requests.filter((one) => one.outage === undefined && durationOf(one) > limitUs);
+  return (
+    slow.length >= Math.max(MIN_REQUESTS, 0.1 * requests.length) &&
+    endUs - lastUs < medianOf(slow.map(durationOf))
+  );
 }
 
 /** The requests in flight, by Little's law, from which a rising latency counts as a backlog. */

@@ -14,7 +14,7 @@ import { findChanges, hasChangingMix } from "./changes.ts";
 import { peakOverlap } from "./concurrency-limit.ts";
 import { isRead } from "./conventions.ts";
 import { formatMeasured } from "./distribution.ts";
-import { inferLoad, type Coverage, type Load } from "./load.ts";
+import { inferLoad, UNFINISHED, type Coverage, type Load } from "./load.ts";
 import { Namespace } from "./names.ts";
 import {
   attemptsOf,
@@ -728,6 +728,9 @@ class ModelBuilder {
         ...(bypassesSlots(limit, endpoint) ? [BYPASS] : []),
         ...(lateEndsOf(endpoint).length > 0 ? [LATE_ENDS] : []),
         ...(hasOutliers(timed) ? [OUTLIERS] : []),
+        ...(this.#load.truncated.has(endpoint)
+          ? [`${UNFINISHED}, so the capacity can be too high; record for longer`]
+          : []),
         ...(queue !== limit && queue?.isLifo === true
           ? ["its pool serves the oldest request first, not the latest"]
           : []),
@@ -871,7 +874,9 @@ class ModelBuilder {
       const doubt =
         mix.length > 1 && hasChangingMix(typical)
           ? "the average; it changes during the recording"
-          : this.#load.weightDoubt;
+          : typical.some(({ endpoint }) => this.#load.truncated.has(endpoint))
+            ? UNFINISHED
+            : this.#load.weightDoubt;
       if (mix.length > 1)
         group.set("mix", {
           ...measured(Object.fromEntries(mix), `percent of ${groupDigits(typical.length)}`),

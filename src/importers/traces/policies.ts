@@ -687,6 +687,9 @@ function unknownAttemptsOf(calls: number, failureRate: number, most: number, isU
 /** Fewer waits do not show their spread or their growth. */
 const MIN_BACKOFFS = 10;
 
+/** A larger uncertainty does not separate the usual multipliers of a backoff, such as 1.5, 2 and 2.5. */
+const MAX_MULTIPLIER_ERROR = 0.5;
+
 function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][] {
   const waits = chains.flatMap((chain) =>
     chain.slice(1).map((retry, index) => ({
@@ -715,7 +718,8 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
   // Use a round factor unless it differs by more than late timers and chance can explain.
   const error = 0.04 + (hasJitter ? (2 * (1 - lowest)) / Math.sqrt(second?.length ?? 1) : 0);
   const ratio = Math.max(1, growth ?? 2);
-  const round = Math.round(2 * ratio) / 2;
+  const isRough = error * ratio > MAX_MULTIPLIER_ERROR;
+  const round = isRough && Math.abs(ratio - 2) <= error * ratio ? 2 : Math.round(2 * ratio) / 2;
   const multiplier = Math.abs(round - ratio) <= error * ratio ? round : Number(ratio.toFixed(1));
   const findings: [string, Finding][] = [
     ...(isCapped ? [["maxBackoff", measured(cap, "later waits stopped growing")] as [string, Finding]] : []),
@@ -734,7 +738,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
         ...(!hasJitter && { detail: "each wait is 100% of the backoff, without randomness" }),
       },
     ],
-    ["multiplier", { value: multiplier, basis: growth === undefined ? "assumed" : "measured" }],
+    ["multiplier", { value: multiplier, basis: growth === undefined || isRough ? "assumed" : "measured" }],
   ];
   const fits = Array.from(Map.groupBy(waits, ({ index }) => index)).every(([index, group]) => {
     if (index > 0 && growth === undefined) return true;

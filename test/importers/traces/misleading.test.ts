@@ -1574,3 +1574,16 @@ it.each([
   );
   expect(text).toMatch(new RegExp(`errorRate: .* # ${basis}`));
 });
+
+it.each([
+  [30_000, "assumed"],
+  [Infinity, "measured"],
+])("marks the mix of slow requests in a recording that stops at %d ms as %s", async (endMs, basis) => {
+  const { text } = await importedSpans(
+    traces(600, 20, (t, index, random) =>
+      index % 10 === 0 ? web(t, t + 10_000 + 10_000 * random(), [], { name: "report" }) : web(t, t + 5, []),
+    ).filter(({ to }) => to < endMs),
+  );
+  expect(text).toMatch(new RegExp(`mix: .* # ${basis}`));
+  expect(text).toMatch(new RegExp(`report: .*serviceTime.* # ${basis}`));
+});
