@@ -876,7 +876,7 @@ describe("short runs", () => {
         "calls: db",
         "faults: [{ at: 5s, deploy: db, version: v2 }]",
       ),
-      "not from 10 s on in a run of 100 s",
+      "fails from 10 s on in a run of 100 s",
     ],
     [
       "a lease",
@@ -901,7 +901,7 @@ describe("short runs", () => {
         "db: { serviceTime: 1ms, memory: { limit: 100MB, leakPerRequest: 20kB } }",
         "calls: db, policy: { timeout: 100ms }",
       ),
-      "not from 10 s on in a run of 100 s",
+      "fails from 10 s on in a run of 100 s",
     ],
     [
       "a memory leak, and clients that stop when the run does",
@@ -909,7 +909,7 @@ describe("short runs", () => {
         "db: { serviceTime: 1ms, memory: { limit: 100MB, leakPerRequest: 20kB } }",
         "calls: db, until: 10s, policy: { timeout: 100ms }",
       ),
-      "not from 10 s on in a run of 100 s",
+      "fails from 10 s on in a run of 100 s",
     ],
     [
       "a slow memory leak",
@@ -1324,4 +1324,24 @@ clients: { users: { calls: api, count: 20, thinkTime: 10ms, policy: { timeout: 5
 run: { until: 10s }`,
   );
   expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], ["queue"]]);
+});
+
+it("compares backlogs in each quality scenario before it calls a design dominated", async () => {
+  const result = await run(
+    `
+  seeds: 3
+  candidates: { one: {}, three: { services.worker.replicas: 3 } }
+  require: metric(availability) > 99%
+  scenarios: { normal: {}, dead: { faults: [{ at: 1s, crash: worker }] } }`,
+    `
+prices: { replicaHour: 0.10 }
+services:
+  api: { serviceTime: 1ms, calls: q }
+  q: { program: queue, consumer: worker }
+  worker: { concurrency: 1, serviceTime: 40ms }
+clients: { users: { calls: api, rate: 50/s, mix: { write: 100 } } }
+run: { until: 6s }`,
+  );
+  expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], []]);
+  expect(result.headline).toContain("However, a backlog keeps growing");
 });

@@ -28,6 +28,20 @@ const API = "api: { concurrency: 2, serviceTime: 200ms }";
 const users = (rate: string): string => `users: { calls: api, rate: ${rate}, policy: { timeout: 1min } }`;
 
 describe("capacity", () => {
+  it("does not blame a service that only waits for a store's saturated links", async () => {
+    const text = await textOf(
+      "capacity",
+      `services:
+  api: { concurrency: 20, policy: { timeout: 500ms }, endpoints: { put: [{ serviceTime: 2ms }, db.write] } }
+  db: { program: raft, nodes: 3, valueSize: 100kB, disk: { fsyncLatency: 1ms } }
+network: { bandwidth: 10MB/s }
+clients: { users: { calls: api, rate: 20/s, policy: { timeout: 1s } } }
+run: { until: 10s }`,
+    );
+    // A link carries 100 values per second.
+    expectToContain(text, /\*\*the system saturates at (\S+) to (\S+) req/, 100);
+  });
+
   it("finds the limit of a bulkhead whose queue fills too slowly for a run", async () => {
     const text = await textOf(
       "capacity",

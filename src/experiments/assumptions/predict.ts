@@ -72,7 +72,8 @@ export function runAssumptionJob(
   if (!parsed.ok) return parsed;
   const scenario = parsed.value;
   const assumptions = openAssumptions(scenario);
-  const callsPerRun = (sum(estimateCapacity(scenario).resources.map(({ load }) => load[1])) * RUN_US) / 1e6;
+  const { resources, omitted } = estimateCapacity(scenario);
+  const callsPerRun = (sum(resources.map(({ load }) => load[1])) * RUN_US) / 1e6;
   const isTooLong = callsPerRun * RUNS_PER_VARIANT * (2 + 3 * assumptions.length) > MAX_CALLS;
   const rates = ratesOf(scenario);
   const topRate = sum(rates.map(([, rate]) => rate)) * Math.min(capacityOf(scenario), loadFactorOf(MAX_STEP));
@@ -80,7 +81,16 @@ export function runAssumptionJob(
   return ok({
     assumptions,
     rates,
-    omitted: estimateCapacity(scenario).omitted,
+    omitted: [
+      ...omitted,
+      ...new Set(
+        resources.flatMap(({ system, includesWaiting, utilization }) =>
+          includesWaiting === true && (utilization?.[0] ?? 0) > 1 / MAX_CAPACITY
+            ? `the time that ${system} holds slots while its calls queue (so the real capacity can be lower)`
+            : [],
+        ),
+      ),
+    ],
     stalled: isTooLong || isTooSparse ? undefined : busiestCallee(scenario),
   });
 }

@@ -142,8 +142,7 @@ export function analyzeStudy(
       outcomes.every(({ status }) => status !== "missed") &&
       outcomes.some(({ transient }) => transient !== undefined),
   );
-  const isFallingBehind = (candidate: number): boolean =>
-    cells[candidate]!.some(({ runs }) => runs.every(({ growingBacklog }) => growingBacklog !== undefined));
+  const isFallingBehind = cells.map((row) => row.map(({ runs }) => fallsBehind(runs)));
   // A slow design has more requests in flight at the end, which matters less in a long run.
   const isSteady = plan.scenarios.map((_, at) =>
     cells.every((row) =>
@@ -158,7 +157,7 @@ export function analyzeStudy(
     !isUnsettled[one]! &&
     !isUnsettled[other]! &&
     // A design that falls further and further behind is not better than one that keeps up.
-    (!isFallingBehind(one) || isFallingBehind(other)) &&
+    isFallingBehind[one]!.every((own, scenario) => !own || isFallingBehind[other]![scenario]!) &&
     // Nor is one that looks fast, cheap or consistent because it does less work.
     served[one]!.every((rate, scenario) => rate >= (1 - MIN_EFFECT) * served[other]![scenario]!) &&
     checks[other]!.every((own, scenario) =>
@@ -250,6 +249,11 @@ export function analyzeStudy(
   );
   const seeds = cells[0]![0]!.runs.length;
   return { plan, seeds, confidence, columns, candidates, points: [...decisions, ...settings] };
+}
+
+/** Returns whether a backlog that no requirement limits keeps growing in all runs of a cell. */
+export function fallsBehind(runs: readonly StudyRun[]): boolean {
+  return runs.every(({ growingBacklog }) => growingBacklog !== undefined);
 }
 
 /** Returns whether two candidates differ in their designs, and have runs of the same length. */

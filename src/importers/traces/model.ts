@@ -331,17 +331,19 @@ class ModelBuilder {
       const limit = inSpans[at]!.isReached
         ? undefined
         : findLimitBeforeSpans(requestsOf(service), this.#waits, toleranceUs);
-      if (limit?.isReached === true) {
+      const isUntraced =
+        inSpans[at]!.isReached && requestsOf(service).every(({ source }) => source === "client");
+      if (limit?.isReached === true || isUntraced) {
         const callers = requestsOf(service)
           .filter(isSynchronous)
           .map(({ caller }) => caller!.instance);
         if (new Set(callers).size === 1) this.#mayBePools.add(service);
         if (this.#mayBePools.has(service))
           this.#graph.notes.push(
-            `Calls to ${labelOf(service)} wait before their server spans, and they come from one process. The scenario gives the limit to ${labelOf(service)}, but it can also be that caller's pool of connections per host. Check that before you scale either of them.`,
+            `Calls to ${labelOf(service)} wait ${isUntraced ? "within their client spans" : "before their server spans"}, and they come from one process. The scenario gives the limit to ${labelOf(service)}, but it can also be that caller's pool of connections per host. Check that before you scale either of them.`,
           );
-        return limit;
       }
+      if (limit?.isReached === true) return limit;
       if (limit?.brokerWaitUs !== undefined) return { ...inSpans[at]!, brokerWaitUs: limit.brokerWaitUs };
       for (const [caller, attempts] of attemptsByCaller(service)) {
         const pool = this.#clients.has(caller)

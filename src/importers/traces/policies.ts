@@ -670,7 +670,9 @@ function findUnevenAttempts(
 
 function unknownAttemptsOf(calls: number, failureRate: number, most: number, isUnused: boolean): Finding {
   const failuresWith = (attempts: number): number => calls * pow(failureRate, attempts);
-  const detail = isUnused ? "no call used them all" : "most failed calls ended sooner, as at a deadline";
+  const detail = isUnused
+    ? "no call failed after all of them"
+    : "most failed calls ended sooner, as at a deadline";
   if (!isUnused || failuresWith(most) < 3 || failureRate > 0.9)
     return { value: most, basis: "lower bound", detail, alternative: most + 2 };
   // Simulated attempts fail independently, so the lower bound would fail calls that the real system completed.

@@ -74,10 +74,12 @@ export async function writeCapacity(context: ReportContext): Promise<string[]> {
   const reached = plan.resources.filter(
     ({ limit }) => (limit?.[0] ?? Infinity) <= TOLERANCE * simulated.high,
   );
+  // A service that holds its slots during calls also fills up if the real limit is behind it.
   const isDoubtful =
-    reached.length > 0 &&
-    plan.resources.some(({ system }) => system === diagnosed) &&
-    reached.every(({ system }) => system !== diagnosed);
+    plan.resources.some(
+      ({ system, includesWaiting }) =>
+        system === diagnosed && (reached.length > 0 || includesWaiting === true),
+    ) && reached.every(({ system }) => system !== diagnosed);
   const bottleneck = isDoubtful ? undefined : diagnosed;
   // A slow resource or a long rate limit window can be overloaded for longer than a run before any request fails.
   const unreached = plan.hasClosedLoop

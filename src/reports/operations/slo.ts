@@ -181,6 +181,9 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       ]),
     ),
     `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in parentheses. One seed was checked for ${LONG_RUN_FACTOR} times as long; slower effects can go unnoticed.` +
+      (groups.some(({ isOngoing }) => isOngoing)
+        ? " If the incident is not over, attainment omits the requests still in flight, so it can be too high."
+        : "") +
       (steadyFromUs > 0
         ? ` Normal operation counts from ${formatDays(steadyFromUs)}, when the last steady client group starts.`
         : "") +

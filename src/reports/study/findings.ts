@@ -2,6 +2,7 @@
 import { formatList, formatPercent, formatTime, formatWordList, pluralize } from "../../base/index.ts";
 import {
   checksOf,
+  fallsBehind,
   formatFailedRequests,
   isBinary,
   MIN_COMPARED_SEEDS,
@@ -58,8 +59,19 @@ export function findingsOf(result: StudyResult, chosen: readonly string[] = []):
   const points = result.points
     .map((point) => describePoint(result, point))
     .filter(({ effects }) => effects.length > 0);
+  const { verdict, headline } = conclude(result, names);
+  const behind = result.candidates.filter(
+    (one) =>
+      one.verdict === "valid" &&
+      (names.length === 0 || names.includes(one.name)) &&
+      one.runs.some(fallsBehind),
+  );
   return {
-    ...conclude(result, names),
+    verdict,
+    headline:
+      behind.length === 0
+        ? headline
+        : `${headline} However, a backlog keeps growing${result.candidates.length === 1 ? "" : ` with ${listOf(behind)}`}; see Risks.`,
     front: describeFront(result),
     tradeOffPoints: points.filter(isTradeOff),
     sensitivityPoints: points.filter((point) => !isTradeOff(point)),

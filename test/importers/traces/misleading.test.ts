@@ -1587,3 +1587,16 @@ it.each([
   expect(text).toMatch(new RegExp(`mix: .* # ${basis}`));
   expect(text).toMatch(new RegExp(`report: .*serviceTime.* # ${basis}`));
 });
+
+it("warns that the limit of a callee without spans can be its only caller's pool", async () => {
+  const acquire = slots(4);
+  const { notes } = await importedSpans(
+    traces(2_000, 30, (t, _, random) => {
+      const work = workOf(random);
+      const to = acquire(t + 1, work) + work;
+      const attributes = { "peer.service": "db" };
+      return web(t, to + 1, [{ service: "web", kind: "client", name: "get", from: t + 1, to, attributes }]);
+    }),
+  );
+  expect(notes).toMatch(/Calls to db wait within their client spans.*that caller's pool/);
+});
