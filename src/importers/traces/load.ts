@@ -33,7 +33,7 @@ export interface Load {
   readonly weightOf: (request: Request) => number;
   /** Set if only some traces state a sampling rate, to a phrase on that. The other weights are then a guess. */
   readonly weightDoubt: string | undefined;
-  /** The endpoints of whose slowest requests many had not ended when the recording did, and are missing. */
+  /** The endpoints whose slowest requests are missing, because they had not ended when the recording did. */
   readonly truncated: ReadonlySet<Endpoint>;
   /** The requests per second that one request between `fromUs` and `toUs` stands for. 0 if there is no rate. */
   readonly ratePerRequest: number;

@@ -326,7 +326,7 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
     policy.set("timeout", {
       value: timeout.value,
       basis: "assumed",
-      detail: "the calls ended at the end of their request's time, as with a propagated deadline",
+      detail: "the calls ended when their request ran out of time, as with a propagated deadline",
       alternative: longTimeoutOf(slowestOf(attempts)),
     });
     if (chains.every(({ length }) => length === 1))

@@ -217,7 +217,7 @@ export function causesSection(incident: Incident): string[] {
   const hasFaults = analysis.removals.some(({ candidates }) => candidates[0]!.kind === "fault");
   return [
     "## Trigger and contributing factors",
-    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference is ignored if it is under 10% of the impact${partsOf(analysis.impact).some(({ span }) => span !== undefined) ? " and under half of the impact of each period" : ""}. A change in traffic is ignored if the failure rate stays the same. Timeouts and TTLs are compared with their defaults. Other quantities are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
+    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference is ignored if it is under a tenth of the impact${partsOf(analysis.impact).some(({ span }) => span !== undefined) ? " and under half of the impact of each period" : ""}. A change in traffic is ignored if the failure rate stays the same. Timeouts and TTLs are compared with their defaults. Other quantities are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
     ...scopeOf(incident),
     "### Trigger",
     ...orElse(
