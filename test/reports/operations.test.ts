@@ -28,6 +28,17 @@ const API = "api: { concurrency: 2, serviceTime: 200ms }";
 const users = (rate: string): string => `users: { calls: api, rate: ${rate}, policy: { timeout: 1min } }`;
 
 describe("capacity", () => {
+  it("does not confirm an SLO beyond the load that the system sustains", async () => {
+    const text = await textOf(
+      "capacity",
+      `services: { api: { concurrency: 1, serviceTime: exponential(50ms) } }
+clients: { users: { calls: api, rate: 5/s, policy: { timeout: 10s }, slo: 99% } }
+run: { until: 20s }`,
+    );
+    // In an M/M/1 queue, exp(−(20 − λ) × 10) of the requests time out, which is 1% at λ = 19.54.
+    expectToContain(text, /is missed at (\S+) to (\S+) req/, 19.54);
+  });
+
   it("does not blame a service that only waits for a store's saturated links", async () => {
     const text = await textOf(
       "capacity",

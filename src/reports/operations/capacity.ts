@@ -267,9 +267,13 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
       ? `The runs ${projection.plan.removed.length > 0 ? "do not" : "are too short to"} decide whether the SLO of ${names} holds.`
       : `${holds} up to at least ${formatLoad(low, low, projection.plan)}.`;
   }
-  // If a seed never misses the SLO, its saturation load is the limit.
+  // If a seed never misses the SLO, its saturation load is the limit. A short run can meet the SLO beyond that load.
   const slo = unionOf(
-    searches.map((one) => ({ ...one.slo, high: Math.min(one.slo.high, one.saturation.high) })),
+    searches.map(({ slo: own, saturation }) => ({
+      ...own,
+      low: Math.min(own.low, saturation.low),
+      high: Math.min(own.high, saturation.high),
+    })),
   );
   const { run } = unionOf(missed.map((one) => one.slo));
   const opening = groups.size > 1 ? `The SLOs of ${names} are missed` : `The SLO of ${names} is missed`;

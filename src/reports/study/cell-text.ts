@@ -137,7 +137,7 @@ export function describeMethod({ seeds, confidence, columns, candidates }: Study
     method,
     ...(hasLongRuns
       ? [
-          `Metrics whose time span has no end were also checked in runs ${LONG_RUN_FACTOR} times as long${hasChecks ? ", but the scenario's checks were not" : ""}.`,
+          `Metrics whose time span has no end were also checked in runs ${LONG_RUN_FACTOR} times as long (with one seed in five, which can miss a rare collapse)${hasChecks ? ", but the scenario's checks were not" : ""}.`,
         ]
       : []),
     ...(hasCosts ? ["Costs are per month."] : []),
