@@ -1280,20 +1280,23 @@ it.each([
   expect(column(result)[0]!.status).toBe(status);
 });
 
-it("reports a growing backlog if every requirement has an end time", async () => {
-  const result = await run(
-    `
-  seeds: 3
-  candidates: { one: {}, three: { services.worker.replicas: 3 } }
-  require: metric(availability from 1s to 5s) > 99%`,
-    `
+/** One worker processes half of the messages. */
+const SLOW_CONSUMER = `
 prices: { replicaHour: 0.10 }
 services:
   api: { serviceTime: 1ms, calls: q }
   q: { program: queue, consumer: worker }
   worker: { concurrency: 1, serviceTime: 40ms }
 clients: { users: { calls: api, rate: 50/s, mix: { write: 100 } } }
-run: { until: 6s }`,
+run: { until: 6s }`;
+
+it("reports a growing backlog if every requirement has an end time", async () => {
+  const result = await run(
+    `
+  seeds: 3
+  candidates: { one: {}, three: { services.worker.replicas: 3 } }
+  require: metric(availability from 1s to 5s) > 99%`,
+    SLOW_CONSUMER,
   );
   expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], []]);
   expect(JSON.stringify(result.risks)).toContain("keeps growing");
@@ -1333,14 +1336,7 @@ it("compares backlogs in each quality scenario before it calls a design dominate
   candidates: { one: {}, three: { services.worker.replicas: 3 } }
   require: metric(availability) > 99%
   scenarios: { normal: {}, dead: { faults: [{ at: 1s, crash: worker }] } }`,
-    `
-prices: { replicaHour: 0.10 }
-services:
-  api: { serviceTime: 1ms, calls: q }
-  q: { program: queue, consumer: worker }
-  worker: { concurrency: 1, serviceTime: 40ms }
-clients: { users: { calls: api, rate: 50/s, mix: { write: 100 } } }
-run: { until: 6s }`,
+    SLOW_CONSUMER,
   );
   expect(result.candidates.map(({ dominatedBy }) => dominatedBy)).toEqual([[], []]);
   expect(result.headline).toContain("However, a backlog keeps growing");
