@@ -143,6 +143,16 @@ describe("requirements", () => {
       "with: { services.s: { endpoints: { a: { serviceTime: 1ms }, b: { serviceTime: 1ms } } }, clients.users: { calls: s.a, rate: 10/s } }, require: metric(server-errors of s endpoint b) == 0",
       /no run has a request that server-errors of s endpoint b applies to/,
     ],
+    ...(
+      [
+        ["read: 1", "writes"],
+        ["write: 1", "reads"],
+      ] as const
+    ).map(([mix, missing]): [string, string, RegExp] => [
+      `a consistency model is checked without ${missing}`,
+      `with: { services.s: { program: single-node }, clients.users.mix: { ${mix} } }, require: check(linearizable) == valid`,
+      new RegExp(`the run has no ${missing}, so it cannot violate linearizable`),
+    ]),
     [
       "the clients send no request of the counted kind",
       "require: metric(writes-fail) == 0",

@@ -1,5 +1,6 @@
 /** The jobs of a study: one that plans it, and one for each run. */
 import { ok, recordOf, referencesIn, sum, type InputError, type Result } from "../../base/index.ts";
+import { levelsOf } from "../../checkers/index.ts";
 import {
   boundedBelow,
   checksReferencedBy,
@@ -16,9 +17,12 @@ import {
   isDelayed,
   isOpenEnded,
   limitsCount,
+  requestLog,
   Topology,
+  type Claim,
   type Measurement,
   type Objective,
+  type Run,
   type Scenario,
   type Verdict,
 } from "../../scenario/index.ts";
@@ -260,6 +264,8 @@ function measure(
       (result.verdict === "valid" || objective === undefined)
     )
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };
+    const vacuous = result?.verdict === "valid" && describeVacuousCheck(claim!, cluster);
+    if (typeof vacuous === "string") return { value: null, verdict: "unknown", evidence: vacuous };
     const short = requests.map(whyShort).find(Boolean);
     if (short !== undefined && result?.verdict !== "invalid")
       return {
@@ -341,6 +347,17 @@ function measure(
     ...(repairUs > 0 && { repairUs }),
     ...(isLong && fillingCache(cluster) !== undefined && { isWarming: true }),
   };
+}
+
+/** Describes a consistency model that holds only because the run lacks reads or writes. */
+function describeVacuousCheck(claim: Claim, cluster: Run["cluster"]): string | undefined {
+  const model = levelsOf("objects").find(({ name }) => checksReferencedBy([claim]).includes(name));
+  if (model === undefined) return undefined;
+  const kinds = new Set(Array.from(requestLog(cluster).values()).flatMap((own) => [...own.keys()]));
+  const missing = kinds.has("read") ? "writes" : kinds.has("write") ? "reads" : undefined;
+  return kinds.size === 1 && missing !== undefined
+    ? `the run has no ${missing}, so it cannot violate ${model.name}`
+    : undefined;
 }
 
 /** `check(…) == valid` is false for a check without a verdict, but the run then shows no violation. */

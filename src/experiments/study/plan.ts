@@ -356,15 +356,13 @@ class Planner {
       const text = `${setting[0]} is replaced as a whole, so it loses its ${formatList(dropped)}. To keep them, set paths such as ${setting[0]}.${Object.keys(after)[0] ?? "KEY"}.`;
       if (dropped.length > 0) this.#warnings.push({ text, cell: where });
     }
-    if (
-      criteria.some(
-        ({ metric, isHigherBetter }) => isHigherBetter && metric?.startsWith("throughput") === true,
+    for (const { name: flattered, isHigherBetter, text } of FLATTERING_METRICS)
+      if (
+        criteria.some(
+          (one) => one.isHigherBetter === isHigherBetter && one.metric?.split(" ")[0] === flattered,
+        )
       )
-    )
-      this.#warnings.push({
-        text: "`throughput` includes failed requests. To count only successful ones, use `goodput`.",
-        cell: where,
-      });
+        this.#warnings.push({ text, cell: where });
     for (const system of findUnbilledRouters(scenario, criteria))
       this.#warnings.push({
         text: `The cost of "${system}" omits the responses that its router sends across zones and regions. Compare the total \`cost\`.`,
@@ -582,6 +580,20 @@ class Planner {
 }
 
 const REMOVAL_ADVICE = "To remove a system from a candidate, set all of `services` there";
+
+/** The metrics that can look good for a design whose requests fail. */
+const FLATTERING_METRICS = [
+  {
+    name: "throughput",
+    isHigherBetter: true,
+    text: "`throughput` includes failed requests. To count only successful ones, use `goodput`.",
+  },
+  ...["requests-failed", "server-errors"].map((name) => ({
+    name,
+    isHigherBetter: false,
+    text: `\`${name}\` is counted at the servers, so it omits some failures that clients see. To count all of them, use \`error-rate\`.`,
+  })),
+];
 
 const CLOSED_LOOP_WARNING =
   "Closed-loop clients send nothing while they wait, so an outage barely affects availability or latency percentiles. Give them a `rate`, or compare `goodput`.";

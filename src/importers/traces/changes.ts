@@ -2,8 +2,8 @@
 import { countLeading, mean, percentile, pow, standardDeviation, sum } from "../../base/index.ts";
 import { overlapsOf } from "./concurrency-limit.ts";
 import { dependsOnLoad, MAX_OBSERVATIONS, SLACK } from "./independence.ts";
-import { endsAtTimeout, sortedOf, surpriseOf } from "./policies.ts";
-import { leadOf, type CallWaits } from "./queueing.ts";
+import { callTimeOf, endsAtTimeout, lastAttemptOf, sortedOf, surpriseOf } from "./policies.ts";
+import { leadOf, overheadOf, type CallWaits } from "./queueing.ts";
 import { callsOf, type Endpoint, type Request } from "./requests.ts";
 
 /** A smaller shift of the work, as a fraction of a request's time, is not a change. */
@@ -65,9 +65,14 @@ export function findChanges(
           })),
         ],
   );
+  const timings = whole.filter(({ calls }) => calls.length > 0).map((one) => timingOf(one, toleranceUs));
+  // A wait for a connection lengthens the time between calls, but is not work.
+  const unpooled = timings.filter(({ calls }) => !calls.some((call) => waits.delayed.has(call)));
   // The test is the one for contention, with the time in place of the load.
   return {
-    work: dependsOnLoad(works, slackUs + toleranceUs),
+    work: [works, unpooled.map(({ laterWorkUs, startUs }) => ({ us: laterWorkUs, load: startUs }))].some(
+      (some) => dependsOnLoad(some, slackUs + toleranceUs),
+    ),
     errors: isUneven(inPeriods(own), hasError, MIN_ERROR_SURPRISE),
     hasLoadErrors: failsUnderLoad(requests, new Set(own), toleranceUs),
     hasBadReplica: isUneven(
@@ -75,7 +80,9 @@ export function findChanges(
       hasError,
       MIN_ERROR_SURPRISE,
     ),
-    calls: counts.some((one) => dependsOnLoad(one, 0)),
+    calls: [...counts, unpooled.map(({ overlaps, startUs }) => ({ us: overlaps, load: startUs }))].some(
+      (some) => dependsOnLoad(some, 0),
+    ),
     hasRegularCalls: hasRegularCalls(own),
     isShared: others.some(({ startsUs, endsUs }) =>
       dependsOnLoad(
@@ -87,6 +94,34 @@ export function findChanges(
       ),
     ),
   };
+}
+
+/** Returns the number of a request's calls that start during another, and its work after its first call. */
+function timingOf({ calls, startUs, endUs }: Request, toleranceUs: number) {
+  let [overlaps, laterWorkUs, busyUntilUs] = [0, 0, calls[0]!.sentUs];
+  for (const call of calls) {
+    if (call.sentUs + toleranceUs < busyUntilUs) overlaps++;
+    laterWorkUs += Math.max(0, call.sentUs - busyUntilUs);
+    busyUntilUs = Math.max(
+      busyUntilUs,
+      call.topic === undefined ? lastAttemptOf(call).receivedUs : call.sentUs,
+    );
+  }
+  return { calls, startUs, overlaps, laterWorkUs: laterWorkUs + Math.max(0, endUs - busyUntilUs) };
+}
+
+/** Returns whether the time between the client and server spans of some calls changes during the recording. */
+export function hasChangingOverhead(
+  calls: readonly Request[],
+  waits: CallWaits,
+  toleranceUs: number,
+): boolean {
+  const stride = Math.ceil(calls.length / MAX_OBSERVATIONS);
+  const some = calls.filter((_, at) => at % stride === 0);
+  return dependsOnLoad(
+    some.map((call) => ({ us: overheadOf(call, waits), load: call.sentUs })),
+    MIN_SHIFT * mean(some.map(callTimeOf)) + toleranceUs,
+  );
 }
 
 const countBefore = (timesUs: Float64Array, atUs: number): number =>

@@ -9,9 +9,7 @@ import {
   isDeepEqual,
   isRecord,
   ok,
-  parseDuration,
   pluralize,
-  sum,
   type InputError,
   type Result,
 } from "../../base/index.ts";
@@ -19,7 +17,15 @@ import { valueAtPath } from "../../scenario/index.ts";
 import { UNLIMITED, type ImportedService, type Model } from "./model.ts";
 import type { PolicyBounds } from "./policies.ts";
 import { listOf } from "./span-formats.ts";
-import { findingOf, measured, sectionOf, valueOf, type Finding, type Findings } from "./setting.ts";
+import {
+  durationUsOf,
+  findingOf,
+  measured,
+  sectionOf,
+  valueOf,
+  type Finding,
+  type Findings,
+} from "./setting.ts";
 
 export interface Manifest {
   readonly kind: string;
@@ -532,14 +538,6 @@ function conflictOf(
   const us = durationUsOf(findingOf(route, part)!.value);
   if (us < (part === "timeout" ? bounds.minTimeoutUs : bounds.minDeadlineUs)) return "later successes";
   return part === "timeout" && us > bounds.maxTimeoutUs ? "earlier timeouts" : undefined;
-}
-
-/** Returns NaN if a duration is invalid. It can have several units, as in `1m30s`. */
-function durationUsOf(value: unknown): number {
-  const parts = textOf(value)
-    .split(/(?<=[a-z])(?=\d)/)
-    .map((part) => parseDuration(part));
-  return sum(parts.map((part) => (part.ok ? part.value : NaN)));
 }
 
 const idOf = ({ kind, namespace, name }: Manifest): string => `${kind} ${namespace}/${name}`;

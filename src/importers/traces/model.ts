@@ -10,7 +10,7 @@ import {
   pluralize,
   sum,
 } from "../../base/index.ts";
-import { findChanges, hasChangingMix } from "./changes.ts";
+import { findChanges, hasChangingMix, hasChangingOverhead } from "./changes.ts";
 import { peakOverlap } from "./concurrency-limit.ts";
 import { isRead } from "./conventions.ts";
 import { formatMeasured } from "./distribution.ts";
@@ -65,8 +65,9 @@ export interface MeasuredLatency {
   readonly service: string;
   readonly endpoint: string;
   readonly requests: number;
-  readonly p50Us: number;
-  /** Undefined if callers abandoned over 1% of the requests, whose spans may then have ended early. */
+  /** Undefined if every request failed. */
+  readonly p50Us: number | undefined;
+  /** Also undefined if callers abandoned over 1% of the requests, whose spans may then have ended early. */
   readonly p99Us: number | undefined;
   /** The fraction of all its requests that failed. */
   readonly errorRate: number;
@@ -260,7 +261,13 @@ class ModelBuilder {
       this.#graph.notes.push(`The steps of ${formatList(endpoints)} are approximate: ${caveat}.`);
     for (const [endpoint, name] of this.#queues)
       section.set(name, {
-        value: { program: "queue", consumer: this.#pathOf(endpoint), prefetch: UNLIMITED, maxDeliveries: 1 },
+        value: {
+          program: "queue",
+          consumer: this.#pathOf(endpoint),
+          prefetch: UNLIMITED,
+          maxDeliveries: 1,
+          visibilityTimeout: "1h",
+        },
         basis: "assumed",
         detail: "only the consumer limits the rate, and a failed message is not redelivered",
       });
@@ -906,7 +913,8 @@ class ModelBuilder {
         // A few pauses of a process would dominate the mean.
         const us =
           times.length === 0 ? 0 : mean(Array.from(times.subarray(0, Math.ceil(0.99 * times.length))));
-        return { caller: this.#names.get(caller)!, callee: this.#names.get(service)!, us };
+        const changes = hasChangingOverhead(timed, this.#waits, this.#graph.toleranceUs);
+        return { caller: this.#names.get(caller)!, callee: this.#names.get(service)!, us, changes };
       }),
     );
     const links = [
@@ -924,16 +932,20 @@ class ModelBuilder {
       basis: "assumed",
       detail: "where a call has only one span, its time counts as work",
     });
+    const changing = edges.flatMap(({ caller, callee, changes }) =>
+      changes ? `${caller} to ${callee}` : [],
+    );
+    const doubt =
+      this.#waitedFor.size > 0
+        ? "the time between client and server spans includes waits"
+        : changing.length > 0 &&
+          `averages; the latency from ${formatList(changing)} changes during the recording`;
     if (links.length > 0)
       network.set(
         "links",
-        this.#waitedFor.size === 0
+        doubt === false
           ? measured(links, "half of the time between client and server spans")
-          : {
-              value: links,
-              basis: "assumed",
-              detail: "the time between client and server spans includes waits",
-            },
+          : { value: links, basis: "assumed", detail: doubt },
       );
   }
 
@@ -948,15 +960,15 @@ class ModelBuilder {
       isSynchronous(request) && hasPool(request) ? 0 : (this.#waits.insideUs.get(request) ?? 0);
     const succeeded = requests.filter(({ hasFailed }) => !hasFailed);
     const times = sortedOf(succeeded.map((request) => request.endUs - request.startUs + waitOf(request)));
-    if (times.length === 0) return [];
+    if (requests.length === 0) return [];
     const isCensored = succeeded.filter(endsAtTimeout).length > 0.01 * times.length;
     return [
       {
         service: this.#names.get(endpoint.service)!,
         endpoint: this.#names.get(endpoint)!,
         requests: requests.length,
-        p50Us: percentile(times, 0.5),
-        p99Us: isCensored ? undefined : percentile(times, 0.99),
+        p50Us: times.length === 0 ? undefined : percentile(times, 0.5),
+        p99Us: isCensored || times.length === 0 ? undefined : percentile(times, 0.99),
         errorRate: 1 - sum(succeeded.map(weightOf)) / sum(requests.map(weightOf)),
         goodput:
           recorded.length > 0

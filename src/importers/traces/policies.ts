@@ -13,6 +13,7 @@ import { Z } from "./concurrency-limit.ts";
 import { formatMeasured } from "./distribution.ts";
 import { callsOf, rootOf, type Endpoint, type Request } from "./requests.ts";
 import { findingOf, measured, type Finding, type Findings } from "./setting.ts";
+import type { Period } from "./span-order.ts";
 
 export const callTimeOf = ({ sentUs, receivedUs }: Request): number => receivedUs - sentUs;
 export const durationOf = ({ startUs, endUs }: Request): number => endUs - startUs;
@@ -266,14 +267,14 @@ const tightTimeoutOf = (slowestUs: number): string =>
  */
 export function unknownPolicyOf(slowestUs: number, isTraced = true): Finding {
   const detail = isTraced ? "no call failed" : "the clients record no spans";
-  const timeout = { ...unknownTimeoutOf(slowestUs), ...(!isTraced && { detail }) };
+  const timeout = { ...unknownTimeoutOf(slowestUs), ...(!isTraced && { detail, atLeast: undefined }) };
   const maxAttempts: Finding = { value: 1, basis: "lower bound", detail, alternative: 3 };
   return {
     value: { timeout: timeout.value },
     basis: "assumed",
     detail: isTraced
       ? `lower bounds are a timeout of ${formatMeasured(slowestUs)} and 1 attempt`
-      : `${detail}; the slowest request in normal operation took ${formatMeasured(slowestUs)}`,
+      : `${detail}; slow requests in normal operation took ${formatMeasured(slowestUs)}`,
     alternative: { timeout: timeout.alternative, retry: { maxAttempts: maxAttempts.alternative } },
     parts: new Map<string, Finding | Findings>([
       ["timeout", timeout],
@@ -286,7 +287,8 @@ function unknownTimeoutOf(slowestUs: number): Finding {
   return {
     value: longTimeoutOf(slowestUs),
     basis: "assumed",
-    detail: `never fired; lower bound ${formatMeasured(slowestUs)}`,
+    detail: "never fired",
+    atLeast: formatMeasured(slowestUs),
     alternative: tightTimeoutOf(slowestUs),
   };
 }
@@ -308,8 +310,24 @@ function reliablyTimed(attempts: readonly Request[]): Request[] {
   return attempts.filter((one) => (one.outage ?? one.caller?.outage) !== "timeout" && gapOf(one) <= maxGapUs);
 }
 
+/**
+ * Returns the longest duration that some periods reach on two separate occasions, if there are two. An unnoticed step
+ * of all clocks lengthens only the periods that contain it, and these overlap.
+ */
+function longestRepeated(periods: readonly Period[]): number {
+  const lengthOf = ([fromUs, toUs]: Period): number => toUs - fromUs;
+  const longestOf = (some: readonly Period[]): Period =>
+    some.reduce((most, one) => (lengthOf(one) > lengthOf(most) ? one : most), [0, 0]);
+  const longest = longestOf(periods);
+  const others = periods.filter(([fromUs, toUs]) => toUs < longest[0] || fromUs > longest[1]);
+  return lengthOf(others.length === 0 ? longest : longestOf(others));
+}
+
+const periodOf = ({ sentUs, receivedUs }: Request): Period => [sentUs, receivedUs];
+
 /** Returns the longest time for which some attempts certainly waited without a timeout. */
-export const minTimeoutOf = (attempts: readonly Request[]): number => slowestOf(reliablyTimed(attempts));
+export const minTimeoutOf = (attempts: readonly Request[]): number =>
+  longestRepeated(reliablyTimed(attempts).map(periodOf));
 
 /** Returns the policy of the calls from one service to another, or undefined if no attempt has failed. */
 export function inferPolicy(calls: readonly Request[], toleranceUs: number): Findings | undefined {
@@ -373,16 +391,14 @@ export interface PolicyBounds {
 }
 
 export function policyBoundsOf(calls: readonly Request[], toleranceUs: number): PolicyBounds {
-  let [attemptUs, callUs] = [0, 0];
   const timed = new Set(reliablyTimed(calls.map(lastAttemptOf)));
-  for (const call of calls) {
+  const succeeded = calls.filter((call) => {
     const last = lastAttemptOf(call);
     // During an outage, a server span can succeed after its untraced caller has hung up.
-    if (last.outcome !== "ok" || !timed.has(last) || (!last.hasClientSpan && last.outage !== undefined))
-      continue;
-    attemptUs = Math.max(attemptUs, callTimeOf(last));
-    callUs = Math.max(callUs, last.receivedUs - call.sentUs);
-  }
+    return last.outcome === "ok" && timed.has(last) && (last.hasClientSpan || last.outage === undefined);
+  });
+  const attemptUs = longestRepeated(succeeded.map((call) => periodOf(lastAttemptOf(call))));
+  const callUs = longestRepeated(succeeded.map((call) => [call.sentUs, lastAttemptOf(call).receivedUs]));
   const failed = calls.filter(({ outcome }) => outcome !== "ok").flatMap(attemptsOf);
   const abandoned = sortedOf(failed.filter(({ outcome }) => outcome === "timeout").map(callTimeOf));
   return {
@@ -681,7 +697,8 @@ function unknownAttemptsOf(calls: number, failureRate: number, most: number, isU
   return {
     value,
     basis: "assumed",
-    detail: `enough for no call to fail, as in the traces; lower bound ${most}`,
+    detail: "enough for no call to fail, as in the traces",
+    atLeast: most,
     alternative: most,
   };
 }

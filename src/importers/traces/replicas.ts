@@ -1,7 +1,7 @@
 /** Counts the replicas of a service, and checks that they share its load evenly. */
 import { ln, mean, percentile, sum } from "../../base/index.ts";
 import { Z } from "./concurrency-limit.ts";
-import { medianOf, sortedOf } from "./policies.ts";
+import { sortedOf } from "./policies.ts";
 import type { Request } from "./requests.ts";
 import { measured, type Finding } from "./setting.ts";
 
@@ -53,7 +53,8 @@ export function replicasOf(requests: readonly Request[]): Replicas {
       imbalance,
     };
   }
-  const last = medianOf(active.slice(-Math.ceil(active.length / 10)));
+  // Near the end, a process can miss its last requests by chance.
+  const last = sortedOf(active.slice(-Math.ceil(Math.min(active.length / 20, 3 * maxGapOf(value))))).at(-1)!;
   // A process that resumes can be a standby, or a replica that its callers use in turn.
   const idle = Math.round(
     sum(turns.flatMap((own) => own.slice(1).map(([first], at) => first - own[at]![1]))) / all.length,
@@ -93,12 +94,14 @@ function worksOf(requests: readonly Request[]): number[] {
 }
 
 /**
- * Splits the positions of a process's requests where it misses more requests than chance explains. With random
- * balancing, n ln n requests reach all of n replicas on average (the coupon collector's problem).
+ * Returns the most consecutive requests that one of some replicas plausibly misses. With random balancing, n ln n
+ * requests reach all of n replicas on average (the coupon collector's problem).
  */
+const maxGapOf = (replicas: number): number => 2 * replicas * (ln(replicas) + 1);
+
+/** Splits the positions of a process's requests where it misses more requests than chance explains. */
 function turnsOf(positions: readonly number[], total: number): Turn[] {
-  const meanGap = (positions.at(-1)! - positions[0]! + 1) / positions.length;
-  const maxGap = 2 * meanGap * (ln(meanGap) + 1);
+  const maxGap = maxGapOf((positions.at(-1)! - positions[0]! + 1) / positions.length);
   const turns: Turn[] = [];
   for (const at of positions)
     if (at - (turns.at(-1)?.[1] ?? -Infinity) <= maxGap) turns.at(-1)![1] = at;

@@ -20,6 +20,7 @@ import {
 import type { ImportedSystem } from "./import-traces.ts";
 import {
   describeBasis,
+  durationUsOf,
   findingOf,
   measured,
   sectionOf,
@@ -33,7 +34,14 @@ const STATED = "stated by you";
 /** Returns a copy of a system in which a setting has the value that the user states. The caller validates it. */
 export function withAnswer(system: ImportedSystem, setting: string, text: string): ImportedSystem {
   const settings = structuredClone(system.settings);
-  setAnswer(settings, (parsePath(setting) ?? [setting]) as string[], parseSettingValue(text));
+  const conflicts: string[] = [];
+  const path = (parsePath(setting) ?? [setting]) as string[];
+  setAnswer(settings, path, parseSettingValue(text), (key, found, value) => {
+    if (!contradicts(value, found)) return;
+    conflicts.push(
+      `You stated ${formatFlowYaml(value)} for ${key === path.at(-1) ? setting : `${setting}.${key}`}, but the import found ${formatFlowYaml(found.value)} (${describeBasis(found)}). The scenario uses your value. Its other settings, such as service times, were not fitted again.`,
+    );
+  });
   for (const [name, before] of sectionOf(system.settings, "services") as Map<string, Findings>) {
     const after = sectionOf(settings, "services").get(name);
     if (!(before instanceof Map && after instanceof Map)) continue;
@@ -53,17 +61,37 @@ export function withAnswer(system: ImportedSystem, setting: string, text: string
       alternative: Math.ceil(((limit.value as number) * (seen as number)) / stated),
     });
   }
-  return { ...system, settings };
+  return { ...system, settings, notes: [...system.notes, ...conflicts] };
 }
 
-function setAnswer(findings: Findings, [key, ...rest]: readonly string[], value: unknown): void {
+/** A stated value can differ from a measured one by this fraction, because both are rounded. */
+const MAX_ROUNDING = 0.05;
+
+/** Returns whether the traces rule out a stated number or duration. */
+function contradicts(stated: unknown, { value, basis, detail, atLeast }: Finding): boolean {
+  const bound = basis === "assumed" ? atLeast : value;
+  if (detail === STATED || typeof bound !== typeof stated) return false;
+  const ratio =
+    typeof stated === "number" ? stated / (bound as number) : durationUsOf(stated) / durationUsOf(bound);
+  return ratio < 1 - MAX_ROUNDING || (basis === "measured" && ratio > 1 + MAX_ROUNDING);
+}
+
+/** @param onReplace - Receives each finding that a part of the value replaces. */
+function setAnswer(
+  findings: Findings,
+  [key, ...rest]: readonly string[],
+  value: unknown,
+  onReplace: (key: string, found: Finding, value: unknown) => void,
+): void {
   const found = findingOf(findings, key!);
   const isSection = findings.get(key!) instanceof Map || found?.parts !== undefined;
   if (rest.length === 0 && isSection && isRecord(value))
     for (const [inner, one] of Object.entries(asRecord(value)))
-      setAnswer(sectionOf(findings, key!), [inner], one);
-  else if (rest.length === 0) findings.set(key!, measured(value, STATED));
-  else if (isSection || found === undefined) setAnswer(sectionOf(findings, key!), rest, value);
+      setAnswer(sectionOf(findings, key!), [inner], one, onReplace);
+  else if (rest.length === 0) {
+    if (found !== undefined) onReplace(key!, found, value);
+    findings.set(key!, measured(value, STATED));
+  } else if (isSection || found === undefined) setAnswer(sectionOf(findings, key!), rest, value, onReplace);
   else
     findings.set(key!, {
       ...found,
@@ -135,7 +163,7 @@ function describeShortfall(system: ImportedSystem, simulated: readonly EndpointT
   // The requests of the run's last moments do not end.
   const latencyS =
     system.overload === undefined
-      ? system.latencies.reduce((most, { p50Us }) => Math.max(most, p50Us), 0) / 1e6
+      ? system.latencies.reduce((most, { p50Us = 0 }) => Math.max(most, p50Us), 0) / 1e6
       : 0;
   const seconds = Math.max(comparedSecondsOf(system) / 2, comparedSecondsOf(system) - latencyS);
   const format = (rate: number): string => `${formatNumber(Number(rate.toPrecision(3)))}/s`;
@@ -208,7 +236,7 @@ export function compareLatencies(
     : "No endpoint has enough requests to judge the fit.";
   const footnote =
     (rows.some((row) => row.includes("unknown", 1))
-      ? " A measured p99 is unknown with under 100 requests, or if timeouts cut over 1% of them short."
+      ? " A measured latency is unknown if no request succeeded. A p99 is also unknown with under 100 requests, or if timeouts cut over 1% of them short."
       : "") +
     (rows.some((row) => row.includes("none", 1))
       ? ` With "none", no request succeeded within the simulated ${formatTime(1e6 * comparedSecondsOf(system))}.`

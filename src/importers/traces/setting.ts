@@ -1,4 +1,5 @@
 /** The settings of an imported scenario, each with what is known about it. */
+import { formatPlainValue, parseDuration, sum } from "../../base/index.ts";
 import { formatPath } from "../../scenario/index.ts";
 
 export type Basis = "measured" | "lower bound" | "assumed";
@@ -10,8 +11,8 @@ export interface Finding {
   readonly basis?: Basis;
   /** A phrase about the evidence. */
   readonly detail?: string;
-  /** The lower bound of an assumed limit. */
-  readonly atLeast?: number;
+  /** The lower bound of an assumed number or duration. */
+  readonly atLeast?: number | string | undefined;
   /** Another value that the traces allow. The effect of the assumption is measured with it. */
   readonly alternative?: unknown;
   /** The findings of which a map consists. They replace it when one of them becomes known. */
@@ -30,6 +31,14 @@ export const measured = (value: unknown, detail?: string): Finding => ({
 /** Returns the basis of a finding and its evidence, as a phrase. */
 export const describeBasis = ({ basis, detail, atLeast }: Finding): string =>
   `${basis}${detail === undefined ? "" : `: ${detail}`}${atLeast === undefined ? "" : `; lower bound ${atLeast}`}`;
+
+/** Returns NaN if a duration is invalid. It can have several units, as in `1m30s`. */
+export function durationUsOf(value: unknown): number {
+  const parts = formatPlainValue(value)
+    .split(/(?<=[a-z])(?=\d)/)
+    .map((part) => parseDuration(part));
+  return sum(parts.map((part) => (part.ok ? part.value : NaN)));
+}
 
 /** Returns the nested findings under a key, which it adds if necessary. */
 export function sectionOf(findings: Findings, key: string): Findings {

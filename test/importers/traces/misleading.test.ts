@@ -1204,7 +1204,7 @@ it("compares a recording above the capacity with a run of the same length", asyn
   while (run.advance() === "running");
   const { endpoints } = run.result();
   expect(compareLatencies(system, endpoints!).caution ?? "").not.toContain("contradicts");
-  expect(endpoints!.at(-1)!.p50Ms! / (system.latencies.at(-1)!.p50Us / 1e3)).toBeCloseTo(1, 0);
+  expect(endpoints!.at(-1)!.p50Ms! / (system.latencies.at(-1)!.p50Us! / 1e3)).toBeCloseTo(1, 0);
   expect((await importedSpans(fifo(4_000, 36))).notes).not.toContain("the load exceeds the capacity");
 });
 
@@ -1599,4 +1599,73 @@ it("warns that the limit of a callee without spans can be its only caller's pool
     }),
   );
   expect(notes).toMatch(/Calls to db wait within their client spans.*that caller's pool/);
+});
+
+describe("a change late in the recording", () => {
+  const leaf = (service: string, from: number, to: number): Span => call("web", db(from, to, { service }));
+
+  it.each([
+    ["from parallel to sequential calls", 0, 52],
+    ["of the work between calls", 52, 90],
+  ])("%s leaves the endpoint assumed", async (_, beforeMs, afterMs) => {
+    const importWith = (laterMs: number) =>
+      importedSpans(
+        traces(1_000, 10, (t, index) => {
+          const second = t + 5 + (index < 800 ? beforeMs : laterMs);
+          return web(t, second + 52, [leaf("a", t + 5, t + 55), leaf("b", second, second + 50)]);
+        }),
+      );
+    expect((await importWith(beforeMs)).text).toMatch(/home:.* # measured/);
+    expect((await importWith(afterMs)).text).toMatch(/home:.* # assumed: .* during the recording/);
+  });
+
+  it.each([
+    [1, "measured"],
+    [20, "assumed: averages; the latency from web to db changes"],
+  ])("to a network latency of %i ms gives links that are %s", async (laterMs, basis) => {
+    const { text } = await importedSpans(
+      traces(1_000, 2, (t, index) => {
+        const ms = index < 700 ? 1 : laterMs;
+        const client = call("web", db(t + 5 + ms, t + 25 + ms), { from: t + 5, to: t + 25 + 2 * ms });
+        return web(t, client.to, [client]);
+      }),
+    );
+    expect(/links:.*/.exec(text)![0]).toContain(`# ${basis}`);
+  });
+
+  it("from 3 replicas to 2 leaves their number assumed", async () => {
+    const { text } = await importedSpans(
+      traces(4_000, 40, (t, index, random) =>
+        db(t, t + 10, { instance: `db-${Math.floor(random() * (index < 3_900 ? 3 : 2))}` }),
+      ),
+    );
+    expect(text).toContain("services.db.replicas: { value: 3, alternative: 2 }");
+  });
+});
+
+it("does not raise the lower bound of a timeout for a small step of all clocks", async () => {
+  const clock = (ms: number): number => (ms < 20_000 ? ms : ms + 900);
+  const { system, text } = await importedSpans(traces(2_000, 50, (t) => around(db(clock(t), clock(t + 98)))));
+  expect(text).toContain("lower bounds are a timeout of 100ms");
+  expect(system.services[1]!.callers.get("web")!.minTimeoutUs).toBeLessThan(100_000);
+});
+
+it.each([
+  ["services.db.concurrency", "4", false],
+  ["services.db.concurrency", "8", true],
+  ["services.web.concurrency", "2", true],
+  ["services.web.concurrency", "500", false],
+  ["services.web.policies.db", "{ timeout: 50ms }", true],
+  ["services.web.policies.db.timeout", "5s", false],
+])("checks %s=%s against the traces", async (setting, text, isContradicted) => {
+  const { system } = await importedSpans(fifo(1_500, 30).map(around));
+  const added = withAnswer(system, setting, text).notes.slice(system.notes.length);
+  expect(added).toEqual(isContradicted ? [expect.stringContaining(`for ${setting}`)] : []);
+});
+
+it("compares the error rate of an endpoint whose requests all fail", async () => {
+  const { system } = await importedSpans(traces(200, 5, (t) => db(t, t + 10, { error: "" })));
+  expect(compareLatencies(system, []).rows).toEqual([
+    ["db.get", "200", "unknown", "none", "unknown", "none", "100%", "0%"],
+  ]);
 });

@@ -74,13 +74,15 @@ export async function importSystem(
   let system = await read(files, flags.samplingRate);
   if (system === undefined) return undefined;
   print(system.summary, ...system.notes.map((note) => `  ! ${note}`));
-  const known = new Set(warningsOf(valueOf(parse(system, "the imported scenario"))));
+  const known = new Set([...system.notes, ...warningsOf(valueOf(parse(system, "the imported scenario")))]);
   const printNewWarnings = (answered: ImportedSystem): void => {
     const scenario = valueOf(parse(answered, "--set"));
     // The assumptions have their own section.
     const listed = describeAssumptions(assumedSettingsOf(scenario));
-    for (const warning of warningsOf(scenario))
+    for (const warning of [...answered.notes, ...warningsOf(scenario)]) {
       if (!known.has(warning) && !listed.includes(warning)) print(`  ! ${warning}`);
+      known.add(warning);
+    }
   };
   for (const [setting, text] of flags.set) system = valueOf(answer(system, setting, text, "--set"));
   printNewWarnings(system);
@@ -167,7 +169,7 @@ function read(
 async function rank(system: ImportedSystem, flags: ExecutorFlags): Promise<RankedAssumptions | undefined> {
   const experiment = new AssumptionRanking();
   const outcome = await executeExperiment(experiment, assumptionJobs(sourceOf(system)), flags, {
-    unit: "variants of the assumptions",
+    unit: "runs  Ranking the assumptions",
     logsProgress: true,
   });
   return isComplete(outcome) ? experiment.result : undefined;
