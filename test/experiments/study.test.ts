@@ -369,6 +369,28 @@ run: { until: 10s }`;
   });
 });
 
+it.each(["availability to 5s) > 99%", "availability to 10s) > 99%", "goodput to 5s) > 10/s"])(
+  "does not confirm metric(%s for messages that are discarded only after the run",
+  async (requirement) => {
+    const result = await run(
+      `
+  seeds: 3
+  candidates:
+    good: { services.w.serviceTime: 4s }
+    slow: { services.w.errorRate: 100%, services.w.serviceTime: 4s }
+    delayed: { services.w.errorRate: 100%, services.jobs.deliveryDelay: 15s }
+  require: metric(${requirement}`,
+      `
+services:
+  jobs: { program: queue, consumer: w, prefetch: 1000, maxDeliveries: 3 }
+  w: { serviceTime: 20ms, concurrency: 1000 }
+clients: { users: { calls: jobs, rate: 50/s, mix: { write: 1 } } }
+run: { until: 10s }`,
+    );
+    expect(column(result).map(({ status }) => status)).toEqual(["met", "unknown", "unknown"]);
+  },
+);
+
 describe("a store that loses its primary", () => {
   const system = `
 services: { db: { program: primary-backup, nodes: 2, options: { mode: async, failoverTimeout: 2s, fencing: false } } }

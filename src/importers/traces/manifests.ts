@@ -10,6 +10,7 @@ import {
   isRecord,
   ok,
   pluralize,
+  sum,
   type InputError,
   type Result,
 } from "../../base/index.ts";
@@ -34,6 +35,8 @@ export interface Manifest {
   readonly namespace: string;
   readonly spec: Readonly<Record<string, unknown>>;
 }
+
+type Container = Readonly<Record<string, unknown>>;
 
 export const MAX_MANIFEST_LENGTH = 1 << 24;
 
@@ -100,8 +103,21 @@ const withoutUndefined = (record: Record<string, unknown>): Record<string, unkno
 
 const WORKLOADS = new Set(["Deployment", "StatefulSet"]);
 const COMPONENT_LABELS = ["app.kubernetes.io/component", "component", "tier", "role"];
-const ONLY_CPU = "autoscaling needs a CPU utilization target and a CPU request";
+const ONLY_CPU = "autoscaling needs a CPU utilization target and a CPU request for each container";
 const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"];
+const SIDECAR =
+  /proxy|sidecar|envoy|collector|fluent|filebeat|promtail|exporter|agent|\blog(?:s|ger|ging)?\b/;
+/** The settings of a workload, a pod or a container that change its behavior under load or faults, but are not read. */
+const UNREAD_SETTINGS = [
+  "strategy",
+  "updateStrategy",
+  "minReadySeconds",
+  "terminationGracePeriodSeconds",
+  "affinity",
+  "topologySpreadConstraints",
+  "initContainers",
+  "lifecycle",
+];
 
 /** Changes the settings of a model, and returns notes on what was used and what was ignored. */
 export function applyManifests(model: Model, manifests: readonly Manifest[]): string[] {
@@ -112,10 +128,10 @@ class ManifestMerger {
   readonly #model: Model;
   /** The services by the keys of their full names, and of their names without a namespace. */
   readonly #services = new Map<string, ImportedService[]>();
-  /** Maps each workload's name to its service, its main container, and whether it is the service's only workload. */
+  /** Maps each workload's name to its service, its containers, and whether it is the service's only workload. */
   readonly #workloads = new Map<
     string,
-    { service: ImportedService; container: Record<string, unknown>; isOnly: boolean }
+    { service: ImportedService; containers: readonly Container[]; isOnly: boolean }
   >();
   /** The names of the workloads that have an autoscaler. */
   readonly #autoscaled = new Set<unknown>();
@@ -231,13 +247,24 @@ class ManifestMerger {
       .find(Boolean);
   }
 
-  #mainContainerOf(service: ImportedService, { spec }: Manifest): Record<string, unknown> {
-    const containers = containersOf(spec);
-    return (
-      containers.find(({ name }) => this.#serviceNamed(textOf(name)) === service) ??
-      containers.find(({ name }) => !/proxy|sidecar|envoy|collector/.test(textOf(name))) ??
-      {}
-    );
+  /** Returns the container that runs a service, or an empty one if several could. */
+  #mainContainerOf(service: ImportedService, { name: workload, spec }: Manifest): Container {
+    const isOwn = (text: string): boolean => text === workload || this.#serviceNamed(text) === service;
+    const preferred = valueAtPath(spec, [
+      "template",
+      "metadata",
+      "annotations",
+      "kubectl.kubernetes.io/default-container",
+    ]);
+    const tests: ((container: Container) => boolean)[] = [
+      () => true,
+      ({ name }) => isOwn(textOf(name)),
+      (container) => isOwn(statedNameIn(container)),
+      ({ name }) => name === preferred,
+      ({ image }) => isOwn(/([^/:@]*)(?:[:@][^/]*)?$/.exec(textOf(image))![1]!),
+      ({ name }) => !SIDECAR.test(textOf(name)),
+    ];
+    return tests.map((test) => containersOf(spec).filter(test)).find(({ length }) => length === 1)?.[0] ?? {};
   }
 
   /** Leaves out the workloads that share a service's `app` label but are another component, such as its database. */
@@ -277,7 +304,19 @@ class ManifestMerger {
     }
     for (const manifest of workloads) {
       const container = this.#mainContainerOf(service, manifest);
-      this.#workloads.set(manifest.name, { service, container, isOnly: workloads.length === 1 });
+      const containers = containersOf(manifest.spec);
+      this.#workloads.set(manifest.name, { service, containers, isOnly: workloads.length === 1 });
+      for (const other of containers.filter((one) => one !== container && PROBES.some((key) => key in one)))
+        this.#ignore(
+          containers.includes(container)
+            ? "only the probes of the service's own container are simulated"
+            : "it is unclear which container runs the service (give that one its OTEL_SERVICE_NAME)",
+          manifest,
+          `the probes of container ${textOf(other["name"])}`,
+        );
+      const parts = [manifest.spec, asRecord(valueAtPath(manifest.spec, ["template", "spec"])), container];
+      for (const key of UNREAD_SETTINGS.filter((one) => parts.some((part) => one in part)))
+        this.#ignore("only the replicas and the probes of a workload are read", manifest, `\`${key}\``);
       if (valueAtPath(container, ["resources", "limits"]) !== undefined)
         this.#ignore("traces do not show CPU time or memory use", manifest, "the resource limits");
       for (const key of PROBES) {
@@ -288,6 +327,8 @@ class ManifestMerger {
             manifest,
             key,
           );
+        else if (usesOtherPort(container[key], container))
+          this.#ignore("a probe on a separate port may not queue with the requests", manifest, key);
         else if (settings.has(key))
           this.#ignore("an earlier workload of the same service has that probe", manifest, key);
         else settings.set(key, measured(probeOf(key, container[key]), `${manifest.kind} ${manifest.name}`));
@@ -356,8 +397,7 @@ class ManifestMerger {
         ? (targetCPUUtilizationPercentage ?? 80)
         : valueAtPath(cpu, ["resource", "target", "averageUtilization"]),
     );
-    const { requests, limits } = asRecord(workload.container["resources"]);
-    const cpuRequest = coresOf(asRecord(requests)["cpu"] ?? asRecord(limits)["cpu"]);
+    const cpuRequest = cpuRequestOf(workload.containers);
     const [min, max] = [Math.max(1, countOf(minReplicas) ?? 1), countOf(maxReplicas) ?? 0];
     if (max < min) return this.#ignore("maxReplicas is missing or below minReplicas", manifest);
     const settings = this.#settingsOf(workload.service);
@@ -387,7 +427,7 @@ class ManifestMerger {
     };
     settings.set("autoscale", measured(value, source));
     this.#notes.push(
-      `The autoscaler of ${workload.service.name} counts all of its service time as CPU time, because traces do not show which part is. It may scale up sooner than the real one.`,
+      `The autoscaler of ${workload.service.name} counts all of its service time as CPU time, because traces do not show which part is. It omits the CPU time of sidecars. The real one may scale up at another load.`,
     );
   }
 
@@ -400,9 +440,13 @@ class ManifestMerger {
     if (route !== undefined && route !== routes.at(-1))
       this.#ignore("an earlier route matches every request", manifest, "the later routes");
     if (routes.length === 0) this.#ignore("only HTTP routes are read", manifest);
+    else
+      for (const key of ["tcp", "tls"].filter((one) => one in manifest.spec))
+        this.#ignore("only HTTP routes are read", manifest, `\`${key}\``);
     if (route === undefined) return;
-    for (const key of ["fault", "mirror", "mirrors", "redirect", "directResponse"])
-      if (key in route) this.#ignore("only timeouts and retries of a route are read", manifest, `\`${key}\``);
+    for (const key of Object.keys(route))
+      if (!["name", "match", "route", "timeout", "retries"].includes(key))
+        this.#ignore("only timeouts and retries of a route are read", manifest, `\`${key}\``);
     const destinations = listOf(route["route"]);
     if (destinations.length > 1)
       this.#ignore("the traces give the share of each destination", manifest, "the weights");
@@ -413,14 +457,18 @@ class ManifestMerger {
       .slice(0, routes.indexOf(route))
       .map((one) => policyOfRoute(one, "", () => undefined))
       .find((one) => !isDeepEqual(valueOf(one), valueOf(stated)));
-    const policy = rival === undefined ? stated : withRival(stated, rival);
+    const { gateways, hosts, exportTo } = manifest.spec;
+    const isLocal = Array.isArray(exportTo) && exportTo.length > 0 && !exportTo.includes("*");
+    const doubt = isLocal
+      ? "`exportTo` limits the route to callers in some namespaces"
+      : rival && "from the last route; the calls may match an earlier one with other values";
+    const policy = doubt === undefined ? stated : withRival(stated, rival, doubt);
     if (policy.size === 0) return this.#ignore("their routes have no timeout or retries", manifest);
     const services = new Set(
       destinations.map(({ destination }) => this.#serviceNamed(textOf(asRecord(destination)["host"]))),
     );
     if (services.size === 0 || services.has(undefined))
       this.#ignore("no service in the traces has their name", manifest, "a destination");
-    const { gateways, hosts } = manifest.spec;
     const isInMesh = !Array.isArray(gateways) || gateways.length === 0 || gateways.includes("mesh");
     const isAddressed = (service: ImportedService): boolean =>
       !Array.isArray(hosts) ||
@@ -478,13 +526,12 @@ class ManifestMerger {
   }
 }
 
-/** Marks a route's policy as assumed, because the calls may match an earlier route. */
-function withRival(policy: Findings, rival: Findings | undefined): Findings {
-  const detail = "from the last route; the calls may match an earlier one with other values";
+/** Marks a route's policy as assumed, because the calls may match an earlier route, which is `rival`, or none. */
+function withRival(policy: Findings, rival: Findings | undefined, detail: string): Findings {
   return new Map(
     Array.from(policy, ([key, one]): [string, Finding | Findings] => {
       const other = rival?.get(key);
-      if (one instanceof Map) return [key, withRival(one, other as Findings | undefined)];
+      if (one instanceof Map) return [key, withRival(one, other as Findings | undefined, detail)];
       const alternative = (other as Finding | undefined)?.value ?? WITHOUT_POLICY[key];
       const isOpen = key in WITHOUT_POLICY && alternative !== one.value;
       return [key, { value: one.value, basis: "assumed", detail, ...(isOpen && { alternative }) }];
@@ -549,15 +596,42 @@ function parseHost(host: string): { name: string; namespace: string | undefined 
   return { name, namespace };
 }
 
-const containersOf = (spec: unknown): readonly Record<string, unknown>[] =>
+const containersOf = (spec: unknown): readonly Container[] =>
   listOf(valueAtPath(spec, ["template", "spec", "containers"]));
 
 const labelsOf = ({ spec }: Manifest): Record<string, unknown> =>
   asRecord(valueAtPath(spec, ["template", "metadata", "labels"]));
 
+/** Returns the service name that a container gives to the OpenTelemetry SDK, or "". */
+function statedNameIn({ env }: Container): string {
+  const variable = (key: string): string => textOf(listOf(env).find(({ name }) => name === key)?.["value"]);
+  const [, attribute = ""] =
+    /(?:^|,)\s*service\.name=([^,]*)/.exec(variable("OTEL_RESOURCE_ATTRIBUTES")) ?? [];
+  return variable("OTEL_SERVICE_NAME") || attribute;
+}
+
+/** Prefers the name in a container that is not a sidecar. */
 function statedNameOf({ spec }: Manifest): string {
-  const variables = containersOf(spec).flatMap(({ env }) => listOf(env));
-  return textOf(variables.find(({ name }) => name === "OTEL_SERVICE_NAME")?.["value"]);
+  const isSidecar = ({ name }: Container): number => Number(SIDECAR.test(textOf(name)));
+  const containers = containersOf(spec).toSorted((a, b) => isSidecar(a) - isSidecar(b));
+  return containers.map(statedNameIn).find(Boolean) ?? "";
+}
+
+/** Returns whether a probe uses another port than the one on which its container appears to serve requests. */
+function usesOtherPort(probe: Record<string, unknown>, container: Container): boolean {
+  const ports = listOf(container["ports"]);
+  const main = ports.find(({ name }) => /^(?:https?|http2|grpc|web)$/.test(textOf(name))) ?? ports[0];
+  const { port } = asRecord(probe["httpGet"] ?? probe["grpc"]);
+  return main !== undefined && port !== undefined && port !== main["name"] && port !== main["containerPort"];
+}
+
+/** Returns the cores that a pod requests. An autoscaler divides the usage by them, and needs a request in each container. */
+function cpuRequestOf(containers: readonly Container[]): number | undefined {
+  const cores = containers.map(({ resources }) => {
+    const { requests, limits } = asRecord(resources);
+    return coresOf(asRecord(requests)["cpu"] ?? asRecord(limits)["cpu"]) ?? NaN;
+  });
+  return sum(cores) > 0 ? Number(sum(cores).toPrecision(6)) : undefined;
 }
 
 /** The scenario's defaults are those of Kubernetes, in which 0 also selects the default. */
@@ -615,7 +689,8 @@ function policyOfRoute(
   source: string,
   ignore: (part: string) => void,
 ): Findings {
-  const { attempts, perTryTimeout, retryOn, backoff } = asRecord(retries);
+  const { attempts, perTryTimeout, retryOn, backoff, ...others } = asRecord(retries);
+  for (const key of Object.keys(others)) ignore(`\`${key}\``);
   const durationOf = (key: string, value: unknown): string | undefined => {
     const us = durationUsOf(value);
     if (value !== undefined && Number.isNaN(us)) ignore(`\`${key}\``);

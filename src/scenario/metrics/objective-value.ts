@@ -680,6 +680,7 @@ function describeDiscards(
  * - It may be unknown whether a delivered message was processed.
  * - A message near the start or end of the time span may belong to a request outside it.
  * - Messages that several systems or consumer groups discarded may belong to the same request.
+ * - A message from a time span with an end can still be pending when the run ends, and be discarded later.
  *
  * If the metric covers only certain clients or one endpoint, no discards are charged to it and the result is 0, because a
  * discarded message cannot be traced to its client.
@@ -689,7 +690,10 @@ function countDiscarded(
   view: RunView,
 ): { readonly min: number; readonly max: number } {
   if ((of ?? endpoint) !== undefined) return { min: 0, max: 0 };
-  const bounds = brokerDiscards(view).map(({ name }) => {
+  // Without an end time, a pending backlog is reported as a trend instead.
+  const mayBePending = toUs < Infinity && discardsOf(view).some(({ isBroker }) => isBroker);
+  const drained = mayBePending ? drain(view) : view;
+  const bounds = brokerDiscards(drained).map(({ name }) => {
     const countAt = (timeUs: number): MessageCounts => countMessages(name, timeUs, view);
     const [beforeStart, afterStart] = samplesAround(fromUs, view).map(countAt);
     const [beforeEnd, afterEnd] = samplesAround(toUs, view).map(countAt);
@@ -701,7 +705,9 @@ function countDiscarded(
     // - Messages pending when the span ends may be discarded later. Add them for the upper bound.
     const pending = ({ unconfirmed, queued }: MessageCounts): number => unconfirmed + queued;
     const min = Math.max(0, beforeEnd!.distinct - afterStart!.distinct - pending(afterStart!));
-    const upTo = Math.min(final.total + final.unconfirmed, afterEnd!.total + pending(afterEnd!));
+    const later = countMessages(name, Infinity, drained).total - final.total;
+    const open = pending(afterEnd!) + (samplesAround(toUs, view)[1] >= view.untilUs ? later : 0);
+    const upTo = Math.min(final.total + final.unconfirmed + later, afterEnd!.total + open);
     return { name, min, max: Math.max(min, upTo - beforeStart!.total) };
   });
   const total = { min: 0, max: 0 };

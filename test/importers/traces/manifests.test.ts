@@ -13,7 +13,7 @@ const CALM = toOtlp(traces(50, 1, (at) => request(at, at, at + 20)));
 const deployment = (name: string, spec: string, container = ""): string => `apiVersion: apps/v1
 kind: Deployment
 metadata: { name: ${name} }
-spec: { ${spec}, template: { metadata: { labels: { app: reviews } }, spec: { containers: [{ name: istio-proxy }, { name: main, ${container} }] } } }
+spec: { ${spec}, template: { metadata: { labels: { app: reviews } }, spec: { containers: [{ name: istio-proxy, resources: { requests: { cpu: 100m } } }, { name: main, ${container} }] } } }
 ---
 `;
 const routes = (http: string): string => `apiVersion: networking.istio.io/v1
@@ -101,6 +101,36 @@ describe("a Deployment", () => {
     },
   );
 
+  it.each([
+    ["its name", "name: reviews", "30s"],
+    ["its image", "name: server, image: 'example.com/shop/reviews:1.2'", "30s"],
+    [
+      "its variables",
+      "name: server, env: [{ name: OTEL_RESOURCE_ATTRIBUTES, value: 'a=b,service.name=reviews' }]",
+      "30s",
+    ],
+    ["nothing", "name: server", undefined],
+  ])("takes only the probe of the container that %s identifies", async (_, container, interval) => {
+    const manifest = deployment("reviews-v1", "replicas: 1", "livenessProbe: { periodSeconds: 30 }")
+      .replace("name: istio-proxy", "name: uploader, livenessProbe: { periodSeconds: 1 }")
+      .replace("name: main", container);
+    const { at, notes } = await imported([CALM, manifest]);
+    expect(at("services.reviews-shop.livenessProbe.interval")).toBe(interval);
+    expect(notes).toContain("the probes of container uploader of Deployment reviews-v1");
+  });
+
+  it.each([
+    ["http", true],
+    ["80", true],
+    ["9090", false],
+  ])("takes a probe on port %s only if requests use that port", async (port, isTaken) => {
+    const container = `ports: [{ containerPort: 9090 }, { name: http, containerPort: 80 }], livenessProbe: { httpGet: { port: ${port} } }`;
+    const { at, notes } = await imported([CALM, deployment("reviews", "minReadySeconds: 5", container)]);
+    expect(at("services.reviews-shop.livenessProbe") !== undefined).toBe(isTaken);
+    expect(notes.includes("separate port")).toBe(!isTaken);
+    expect(notes).toContain("`minReadySeconds` of Deployment reviews");
+  });
+
   it("divides the lower bound of a limit among the replicas", async () => {
     const spans = Array.from({ length: 60 }, (_, at) => request(10 * at, 10 * at, 10 * at + 55));
     const { text } = await imported([toOtlp(spans), deployment("reviews", "replicas: 3")]);
@@ -137,7 +167,7 @@ describe("a HorizontalPodAutoscaler", () => {
       maxReplicas: 6,
       autoscale: {
         target: "70%",
-        cpuRequest: 0.25,
+        cpuRequest: 0.35,
         minReplicas: 2,
         behavior: { scaleUp: { policies: [{ type: "replicas", value: 1, period: "60s" }] } },
       },
@@ -347,4 +377,21 @@ it.each([
   const route = routes(`{ timeout: 9s, route: [{ destination: { host: ${host} } }] }`);
   const { at } = await imported([CALM, route.replace("hosts: [reviews]", `hosts: [${host}]`)]);
   expect(at(`${POLICY}.deadline`)).toBe(isApplied ? "9s" : undefined);
+});
+
+it.each([
+  ["[other]", "assumed"],
+  ["['*']", "measured"],
+])("marks a route with exportTo: %s as %s", async (exportTo, basis) => {
+  const manifest = routes(`{ ${TO_REVIEWS}, timeout: 1s }`).replace(
+    "hosts:",
+    `exportTo: ${exportTo}, hosts:`,
+  );
+  expect((await imported([CALM, manifest])).text).toContain(`deadline: 1s # ${basis}`);
+});
+
+it("gives an autoscaler the CPU requests of all containers in a pod", async () => {
+  const manifest = deployment("reviews", "replicas: 2", "resources: { requests: { cpu: 200m } }");
+  const { at } = await imported([CALM, manifest + autoscalerOf("reviews", 1, 4)]);
+  expect(at("services.reviews-shop.autoscale.cpuRequest")).toBe(0.3);
 });
