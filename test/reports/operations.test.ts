@@ -89,6 +89,20 @@ run: { until: 20s }`,
     );
   });
 
+  it("bounds the SLO of a busy group, although a rare one has too few requests", async () => {
+    const text = await textOf(
+      "capacity",
+      `services: { api: { serviceTime: exponential(10ms) }, mail: { serviceTime: 1ms } }
+clients:
+  users: { calls: api, rate: 20/s, policy: { timeout: 10s }, slo: { target: 99%, latency: 100ms } }
+  admins: { calls: mail, rate: 0.01/s }
+network: { latency: 0ms }
+run: { until: 20s }`,
+    );
+    // In an M/M/1 queue, exp(−(100 − λ) × 0.1) of the requests take over 100 ms, which is 1% at λ = 53.9.
+    expectToContain(text, /is missed at (\S+) to (\S+) req/, 53.9);
+  });
+
   it("does not confirm an SLO with runs that have no requests", async () => {
     // Every request takes twice the latency that the SLO allows.
     const text = await textOf(
@@ -371,6 +385,25 @@ describe("slo", () => {
     const clients = "users: { calls: api, rate: 30/s, mix: { write: 100 }, slo: 99% }";
     expect(await textOf("slo", small(services, clients))).toMatch(
       /Accepted work is lost:\*\* "jobs" dropped \d{3} messages in runs that completed \d{3} requests/,
+    );
+  });
+
+  const worker = (queue: string, serviceTime: string, faults = ""): string => `services:
+  q: { program: queue, consumer: w, ${queue} }
+  w: { serviceTime: ${serviceTime} }
+clients: { users: { calls: q, rate: 50/s, mix: { write: 1 }, slo: 99% } }
+faults: [${faults}]
+run: { until: 10s }`;
+
+  it("does not confirm an SLO if only the long run shows a growing backlog", async () => {
+    expect(await textOf("slo", worker("maxLength: 2000", "20ms"))).toMatch(
+      /do not decide whether users .* the backlog of "q" grew/,
+    );
+  });
+
+  it("does not call an incident free while it fills a queue", async () => {
+    expect(await textOf("slo", worker("maxLength: 100000", "5ms", "{ at: 5s, crash: w }"))).toMatch(
+      /uses an unknown part .* may use more later: the backlog of "q" grew/,
     );
   });
 

@@ -576,9 +576,15 @@ class GrowthSearch {
       .map((probe) => this.#sustained(probe, light));
     // A run omits the groups that sent no request.
     const groupCount = Math.max(1, ...Array.from(this.#probes.values(), ({ slos }) => slos.length));
+    const groups = missed === undefined ? light.slos : missedSlos(missed);
+    // The lower bound is about the groups that miss their SLO. Another can have too few requests to confirm its own.
+    const isNamed = ({ name }: GroupSlo): boolean =>
+      missed === undefined || groups.some((group) => group.name === name);
     const confirmed = Array.from(this.#probes.values()).filter(
       (probe) =>
-        probe.factor <= slo.low && probe.slos.length === groupCount && missedSlos(probe, "low").length === 0,
+        probe.factor <= slo.low &&
+        probe.slos.length === groupCount &&
+        !missedSlos(probe, "low").some(isNamed),
     );
     const beyond = saturation.high === Infinity ? undefined : this.#run(this.#snap(1.1 * saturation.high));
     const { bottleneck } = beyond?.run.result({ diagnoses: true, acceptsOutage: true }).diagnosis ?? {};
@@ -591,9 +597,12 @@ class GrowthSearch {
         bottleneck?.kind === "network" ? `the network link of ${bottleneck.system}` : bottleneck?.system,
       slo: { ...slo, low: Math.max(0, ...confirmed.map(({ factor }) => factor)) },
       isSloAlwaysMissed: met.length === 0 && slo.high <= IDLE_SHARE * saturation.low,
-      groups: (missed === undefined ? light.slos : missedSlos(missed)).map(
-        ({ name, target, latencyUs, isConfigured }) => ({ name, target, latencyUs, isConfigured }),
-      ),
+      groups: groups.map(({ name, target, latencyUs, isConfigured }) => ({
+        name,
+        target,
+        latencyUs,
+        isConfigured,
+      })),
       unsteady: saturation.high > 1 ? today?.unsteady : undefined,
       cacheDrift: (this.#probes.get(saturation.low) ?? light).cacheDrift,
       exceededLimit: this.#exceededLimit,

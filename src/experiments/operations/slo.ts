@@ -6,6 +6,7 @@ import {
   findSubgraphs,
   firstAlertUs,
   formatPath,
+  growingBacklog,
   measureSlos,
   planFailures,
   recoveryEvidence,
@@ -37,7 +38,7 @@ export interface SloJob {
 
 export interface SloRun extends Pick<SweepRow, "requests" | "discards"> {
   readonly seed: string;
-  /** The settings that remove the faults. Empty unless the job is normal and the scenario has any. */
+  /** The settings that remove the faults if the job is normal, and that extend the run if it is long. */
   readonly set: SweepSet;
   readonly hasFaults: boolean;
   /** The names of the closed-loop client groups. */
@@ -63,6 +64,8 @@ export interface SloRun extends Pick<SweepRow, "requests" | "discards"> {
   readonly hasRecovered: boolean;
   /** Why the run does not show whether the system has recovered. */
   readonly inconclusive: string | undefined;
+  /** Describes a backlog that is still growing at the end. */
+  readonly backlog: string | undefined;
   /** Whether a fault repeats without end, so that the incident has none either. */
   readonly isRepeating: boolean;
   /** For a run without faults, why a longer one can have more bad requests. */
@@ -104,7 +107,7 @@ export function runSloJob(
   const firstStep = isNormal || removal.length === 0 ? timesUs.findLastIndex((us) => us <= steadyFromUs) : 0;
   return ok({
     seed,
-    set,
+    set: [...set, ...longer],
     hasFaults: removal.length > 0,
     closedLoop: clientGroupsOf(document).flatMap(({ name = "workload", workload }) =>
       "thinkTime" in workload ? name : [],
@@ -127,6 +130,7 @@ export function runSloJob(
     }),
     hasRecovered: (result.recovery?.kind ?? "recovered") === "recovered",
     inconclusive: result.recovery?.kind === "inconclusive" ? result.recovery.reason : undefined,
+    backlog: growingBacklog(run.cluster),
     isRepeating: document.faults.some(
       ({ every, until, disabled }) => every !== undefined && until === undefined && !disabled,
     ),

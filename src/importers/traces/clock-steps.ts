@@ -1,7 +1,7 @@
 /** Aligns the clocks of processes, and finds those that were set back, so that requests from different times appear to overlap. */
 import { addToGroup, percentile } from "../../base/index.ts";
 import { endpointsOf, requestsOf, type Request, type Service } from "./requests.ts";
-import type { Period } from "./span-order.ts";
+import type { Period, Repeats } from "./span-order.ts";
 
 /** Offsets between two clocks count as equal within this time. */
 const MIN_STEP_US = 100_000;
@@ -63,13 +63,12 @@ export function alignProcesses(services: readonly Service[]): void {
 /**
  * Sets `isMistimed`, and returns the services that have such requests.
  *
- * @param known - The result of `findRepeats` for each process that has any.
+ * @param known - The result of `findRepeats` for each process.
  */
-export function markClockSteps(
-  services: readonly Service[],
-  known: ReadonlyMap<number, Period[]>,
-): Service[] {
-  const repeated = new Map(known);
+export function markClockSteps(services: readonly Service[], known: ReadonlyMap<number, Repeats>): Service[] {
+  const repeated = new Map(
+    Array.from(known).flatMap(([process, { periods }]) => (periods.length > 0 ? [[process, periods]] : [])),
+  );
   const addRepeats = (
     instance: number,
     epochs: readonly Request[][],

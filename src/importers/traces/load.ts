@@ -67,7 +67,7 @@ export interface Coverage {
 const MAX_LOST = 0.05;
 
 export function inferLoad(
-  { services, samplingRates, notes, toleranceUs }: CallGraph,
+  { services, samplingRates, notes, toleranceUs, repeats }: CallGraph,
   { samplingRate, isDamaged }: Coverage,
 ): Load {
   const endpoints = endpointsOf(services);
@@ -194,6 +194,10 @@ export function inferLoad(
     const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}`;
     if (some.some(({ isMistimed }) => isMistimed))
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
+    if (some.some(({ instance }) => repeats.get(instance)?.startsOver === true)) {
+      const detail = `${evidence}, which one process records twice; it is lower if its clock was set back, and right for replicas without instance IDs`;
+      return { value, perSecond: own, basis: "assumed", detail };
+    }
     if (gapsUs.some((us) => us > MAX_STALL * (toUs - fromUs)) && hasOutliers(recorded)) {
       const detail = `${evidence}; it is higher if a clock step stretched the slowest request`;
       return { value, perSecond: own, basis: "assumed", detail };

@@ -515,6 +515,7 @@ class ManifestMerger {
           : conflictOf(part, route, seen, bounds);
       if (conflict !== undefined)
         this.#ignore(`the traces show ${conflict} for calls from ${caller}`, manifest, `the ${part} setting`);
+      else if (part === "retry") policy.set(part, mergeRetry(policy, finding as Findings, bounds));
       else if (seen?.basis !== "measured") policy.set(part, withOwnPolicy(part, finding, seen));
     }
     const [timeout, deadline] = [findingOf(policy, "timeout"), findingOf(policy, "deadline")];
@@ -524,6 +525,19 @@ class ManifestMerger {
         withOwnPolicy("timeout", { ...timeout, value: deadline.value, alternative: undefined }, timeout),
       );
   }
+}
+
+/** Returns the retry settings of a route that agrees with the traces. If those show its attempts, what they measure stays. */
+function mergeRetry(policy: Findings, route: Findings, { retried }: PolicyBounds): Findings {
+  const seen = attemptsOf(policy);
+  const merged = new Map(withOwnPolicy("retry", route, seen) as Findings);
+  const retryOn = findingOf(merged, "retryOn");
+  // Each recorded failure status becomes an `error` in the scenario, even a 503.
+  if (retryOn !== undefined && retried.flat().includes("error"))
+    merged.set("retryOn", { ...retryOn, value: [...new Set(["error", ...(retryOn.value as string[])])] });
+  if (seen?.basis !== "measured") return merged;
+  const kept = [...sectionOf(policy, "retry")].filter(([, one]) => (one as Finding).basis === "measured");
+  return new Map([...sectionOf(policy, "retry"), ...merged, ...kept]);
 }
 
 /** Marks a route's policy as assumed, because the calls may match an earlier route, which is `rival`, or none. */
@@ -717,6 +731,7 @@ function policyOfRoute(
   });
   const initial = durationOf("backoff", backoff) ?? "25ms";
   retry.set("initialBackoff", measured(initial, backoff === undefined ? "Envoy's default" : source));
+  retry.set("maxBackoff", measured(formatDuration(10 * durationUsOf(initial)), "as in Envoy"));
   retry.set("jitter", measured("0%..100%", "as in Envoy"));
   if (failures.length === 0)
     retry.set("maxAttempts", measured(1, `${source} retries no failure that is simulated`));

@@ -610,6 +610,13 @@ function retryOf(
     const outcome = retried.has("timeout") ? "timeout" : "error";
     if (failed.length > exhausted.length)
       retry.set("retryOn", measured(FAILURES[outcome], "other failures were not retried"));
+    else if (outcome === "error")
+      retry.set("retryOn", {
+        value: [...FAILURES.error, ...FAILURES.timeout],
+        basis: "assumed",
+        detail: "errors were retried, but no call timed out",
+        alternative: FAILURES.error,
+      });
   }
   const unretried = exhausted.filter((chain) => chain.length === 1 && chain[0]!.outcome === "error").length;
   if (unretried >= MIN_OWN_FAILURES)

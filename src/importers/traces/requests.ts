@@ -1,6 +1,6 @@
 /** Joins spans into trees of requests. A request has its server's view, and its caller's view if it has a caller. */
 import { addToGroup, formatList, pluralize, pushAll } from "../../base/index.ts";
-import { findRepeats, type Period } from "./span-order.ts";
+import { findRepeats, type Repeats } from "./span-order.ts";
 import { ID_PLACEHOLDER, OUTCOMES, type Outcome } from "./conventions.ts";
 import type { Process, SpanKind } from "./span-formats.ts";
 import { COLUMN, NO_PROCESS, RowIndex, type Operation, type SpanTable } from "./span-table.ts";
@@ -68,8 +68,8 @@ export interface CallGraph {
   readonly samplingRates: ReadonlyMap<Request, number>;
   /** The processes, by the `instance` of a request. */
   readonly processes: readonly Process[];
-  /** By process, the periods that its clock repeated. */
-  readonly repeats: ReadonlyMap<number, Period[]>;
+  /** By process, the periods that its spans cover twice. */
+  readonly repeats: ReadonlyMap<number, Repeats>;
   readonly notes: string[];
 }
 
@@ -242,16 +242,12 @@ class GraphBuilder {
     }
   }
 
-  #findRepeats(): Map<number, Period[]> {
+  #findRepeats(): Map<number, Repeats> {
     const endsUs = new Map<number, number[]>();
     for (let row = 0; row < this.#table.length; row++)
       if (this.#owners[row] !== undefined && this.#operationOf(row).kind === "server")
         addToGroup(endsUs, this.#table.get(row, COLUMN.process), this.#timeOf(row, COLUMN.endUs));
-    return new Map(
-      Array.from(endsUs, ([process, own]) => [process, findRepeats(own)] as const).filter(
-        ([, { length }]) => length > 0,
-      ),
-    );
+    return new Map(Array.from(endsUs, ([process, own]) => [process, findRepeats(own)]));
   }
 
   #operationOf(row: number): Operation {

@@ -149,7 +149,7 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
       (all.length > 1
         ? ` The tables below also cover the other client ${all.length > 2 ? "groups" : "group"}.`
         : ""),
-    ...describeLosses(doc, runs, run),
+    ...(describeLosses(doc, runs) ?? describeLosses(doc, [incident ?? longNormal!]) ?? []),
     ...describedDesign(context, "This report describes"),
     ...doc.figure(chart, "by the time at which they complete", run),
     "## Attainment",
@@ -236,12 +236,12 @@ export async function writeSlo(context: ReportContext): Promise<string[]> {
 }
 
 /** Warns about acknowledged work that is lost, which an SLO on responses does not count. */
-function describeLosses(doc: ReportDocument, runs: readonly SloRun[], run: RunRef): string[] {
+function describeLosses(doc: ReportDocument, runs: readonly SloRun[]): string[] | undefined {
   const losses = formatLosses(runs.reduce(addRequests, { completed: 0, failed: 0 }));
-  if (losses === undefined) return [];
-  const { seed } = runs.find((one) => addRequests(undefined, one).losses !== undefined)!;
+  if (losses === undefined) return undefined;
+  const { seed, set, timesUs } = runs.find((one) => addRequests(undefined, one).losses !== undefined)!;
   return [
-    `**Accepted work is lost:** ${doc.link(losses, { ...run, seed })}. An SLO counts only responses, so the figures in this report treat those requests as good.`,
+    `**Accepted work is lost:** ${doc.link(losses, { set, seed, atUs: timesUs.at(-1)! })}. An SLO counts only responses, so the figures in this report treat those requests as good.`,
   ];
 }
 
@@ -266,8 +266,10 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
   };
   const tooShort = isUndersampled
     ? "they have too few random failures"
-    : reasonOfMost(normal.map(({ unsteady }) => unsteady));
+    : (reasonOfMost(normal.map(({ unsteady }) => unsteady)) ?? reasonOfMost([long.normal.unsteady]));
   const inconclusive = runs[0]!.hasFaults ? reasonOfMost(runs.map((one) => one.inconclusive)) : undefined;
+  // A backlog behind a queue makes no request bad until the queue is full.
+  const backlog = runs[0]!.hasFaults ? reasonOfMost([(long.incident ?? runs[0]!).backlog]) : undefined;
   return Array.from(byName(runs), ([name, own]): Group => {
     const controls = usual.get(name) ?? [];
     // A recovery verdict does not cover the SLO's latency threshold, or a group that the fault has spared.
@@ -301,7 +303,8 @@ function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[], long: Long
             : "stalled",
       tooShort: later.change ?? tooShort,
       isMetLater: later.isMet,
-      inconclusive: later.harm ?? (hasShown || !isExposed ? undefined : inconclusive),
+      inconclusive:
+        later.harm ?? (isExposed ? (backlog ?? (hasShown ? undefined : inconclusive)) : undefined),
       isOngoing:
         isExposed &&
         (runs[0]!.isRepeating ||
@@ -357,7 +360,8 @@ function compareLater(
   const differs =
     verdict === (isMet ? "missed" : "met") ||
     Math.abs(later - value) > high - low + MAX_CHANGE * (1 - Math.min(value, incident.target));
-  const change = `in ${run}, ${formatAvailability(later, 2)} of the requests after ${formatDays(fromUs)} are good`;
+  const isOpen = long.normal.groups.some(({ name, undecided }) => name === incident.name && undecided > 0);
+  const change = `in ${run}, ${formatAvailability(later, 2)} of the requests after ${formatDays(fromUs)} are ${isOpen ? "known to be " : ""}good`;
   return { isMet, change: differs ? change : undefined, harm };
 }
 

@@ -207,6 +207,7 @@ describe("a VirtualService", () => {
       retry: {
         maxAttempts: 3,
         initialBackoff: "25ms",
+        maxBackoff: "250ms",
         jitter: "0%..100%",
         retryOn: ["rejected", "timeout", "disconnected"],
       },
@@ -394,4 +395,26 @@ it("gives an autoscaler the CPU requests of all containers in a pod", async () =
   const manifest = deployment("reviews", "replicas: 2", "resources: { requests: { cpu: 200m } }");
   const { at } = await imported([CALM, manifest + autoscalerOf("reviews", 1, 4)]);
   expect(at("services.reviews-shop.autoscale.cpuRequest")).toBe(0.3);
+});
+
+it("retries timeouts only as an assumption, and not if the route that retries the errors excludes them", async () => {
+  const failing = toOtlp(
+    traces(50, 1, (at, index) => {
+      const attempts = (index % 5 === 0 ? [0, 30, 60] : [60]).map((ms) =>
+        call(
+          "web",
+          { service: "reviews.shop", from: at + ms, to: at + ms + 5 },
+          index % 5 ? {} : { error: "" },
+        ),
+      );
+      return { service: "web", from: at - 1, to: at + 80, children: attempts };
+    }),
+  );
+  expect((await imported([failing])).at("assumptions")).toHaveProperty([`${POLICY}.retry.retryOn`]);
+  const route = routes(`{ ${TO_REVIEWS}, retries: { attempts: 2, retryOn: '503', perTryTimeout: 1s } }`);
+  expect((await imported([failing, route])).at(`${POLICY}.retry`)).toMatchObject({
+    maxAttempts: 3,
+    maxBackoff: "250ms",
+    retryOn: ["error", "rejected"],
+  });
 });

@@ -1669,3 +1669,13 @@ it("compares the error rate of an endpoint whose requests all fail", async () =>
     ["db.get", "200", "unknown", "none", "unknown", "none", "100%", "0%"],
   ]);
 });
+
+it.each([
+  [2, 60, "set back"],
+  [5, 30, "set back"],
+  [20, 100, "records twice"],
+])("assumes a rate of %i/s if all clocks are set back by %i s after 100 s", async (rate, seconds, detail) => {
+  const clock = (ms: number): number => (ms < 100_000 ? ms : ms - 1_000 * seconds);
+  const { text } = await importedSpans(traces(200 * rate, rate, (t) => db(clock(t), clock(t) + 10)));
+  expect(text).toMatch(new RegExp(`rate: .* # assumed: .*${detail}`));
+});
