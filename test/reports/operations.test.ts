@@ -95,12 +95,21 @@ run: { until: 20s }`,
       `services: { api: { serviceTime: exponential(10ms) }, mail: { serviceTime: 1ms } }
 clients:
   users: { calls: api, rate: 20/s, policy: { timeout: 10s }, slo: { target: 99%, latency: 100ms } }
-  admins: { calls: mail, rate: 0.01/s }
+  admins: { calls: mail, rate: 0.2/s }
 network: { latency: 0ms }
 run: { until: 20s }`,
     );
     // In an M/M/1 queue, exp(−(100 − λ) × 0.1) of the requests take over 100 ms, which is 1% at λ = 53.9.
     expectToContain(text, /is missed at (\S+) to (\S+) req/, 53.9);
+  });
+
+  it("leaves out a client group that starts after the scenario's run", async () => {
+    const text = await textOf(
+      "capacity",
+      small(API, `${users("4/s")}, batch: { calls: api, rate: 4/s, from: 10s }`),
+    );
+    expectToContain(text, /api saturates at (\S+) to (\S+) req/, 10);
+    expect(text).toContain("| api (concurrency) | 40% | 10 req/s |");
   });
 
   it("does not confirm an SLO with runs that have no requests", async () => {

@@ -30,7 +30,7 @@ import {
   type RunResult,
   type Scenario,
 } from "../../scenario/index.ts";
-import { faultCandidates, removalOf } from "../counterfactuals/candidates.ts";
+import { faultCandidates, removalOf, withoutGroup } from "../counterfactuals/candidates.ts";
 import { CONFIDENCE } from "../experiment.ts";
 import { meanUs } from "../../kernel/index.ts";
 import { withoutTimedRules } from "../load-search.ts";
@@ -183,7 +183,18 @@ function loadSettings(scenario: Scenario, factor: number, untilUs: number): Swee
         .map(([key, value]) => [formatPath([...path, key]), value] as const),
     ];
   });
-  return untilUs > scenario.untilUs ? [...loads, ["run.until", formatDuration(untilUs)]] : loads;
+  if (untilUs <= scenario.untilUs) return loads;
+  // A longer run must not start the groups that send nothing in the scenario's own run.
+  const sending = new Set(groupsOf(scenario).map(({ name }) => name));
+  const idle = clientGroupsOf(scenario.document).filter(({ name, workload }) => {
+    const { rate, thinkTime } = workload as Load;
+    return !sending.has(name) && (rate || thinkTime) !== undefined;
+  });
+  return [
+    ...loads,
+    ...idle.map(({ path }) => withoutGroup({ ...scenario, untilUs }, path)),
+    ["run.until", formatDuration(untilUs)],
+  ];
 }
 
 function durationUs({ untilUs }: Scenario, perSecond: number, stretch = 1): number {

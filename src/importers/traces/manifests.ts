@@ -137,6 +137,8 @@ class ManifestMerger {
   readonly #autoscaled = new Set<unknown>();
   /** The replicas that the manifests state. They are applied last, because that divides the limits among them. */
   readonly #replicas = new Map<ImportedService, { count: number; source: string }>();
+  /** The route that applies to the calls from one system to another, by the names of both. */
+  readonly #routes = new Map<string, Manifest>();
   readonly #ignored = new Map<string, string[]>();
   readonly #notes: string[] = [];
 
@@ -497,6 +499,13 @@ class ManifestMerger {
     route: Findings,
     manifest: Manifest,
   ): void {
+    const earlier = this.#routes.get(`${caller} ${name}`);
+    if (earlier !== undefined)
+      return this.#ignore(
+        `VirtualService ${earlier.name} also covers the calls from ${caller} to ${name} (pass only the one that is in effect)`,
+        manifest,
+      );
+    this.#routes.set(`${caller} ${name}`, manifest);
     const group = sectionOf(this.#model.settings, "clients").get(caller) as Findings | undefined;
     const [owner, key] =
       group === undefined

@@ -58,6 +58,50 @@ export function markTimeouts(attempts: readonly Request[]): void {
   for (const attempt of findTimedOut(errors, attempts, callTimeOf)) attempt.outcome = "timeout";
 }
 
+/**
+ * Finds the timeouts of attempts that have no client span, as those of a proxy do. The server completes such an attempt,
+ * but another one follows if, and only if, it lasts longer than some time.
+ */
+export function markUntracedTimeouts(attempts: readonly Request[], toleranceUs: number): void {
+  if (attempts.every(({ hasClientSpan }) => hasClientSpan)) return;
+  const followed = new Map<Request, Request>();
+  const ok = attempts.filter(({ outcome, source }) => outcome === "ok" && source === "server");
+  for (const one of ok.filter(({ hasClientSpan }) => !hasClientSpan)) {
+    const { calls } = one.caller!;
+    // A request with more calls than this has a loop.
+    if (calls.length > MAX_UNTRACED_CALLS) continue;
+    const next = calls.slice(calls.indexOf(one) + 1).find(({ endpoint }) => endpoint === one.endpoint);
+    if (next !== undefined) followed.set(one, next);
+  }
+  if (followed.size < MIN_OWN_FAILURES) return;
+  const timeoutUs = Array.from(followed).reduce(
+    (us, [one, next]) => Math.min(us, durationOf(one), next.startUs - one.startUs),
+    Infinity,
+  );
+  const targets = new Set(Array.from(followed.keys(), ({ endpoint }) => endpoint));
+  const others = ok.filter((one) => targets.has(one.endpoint) && !followed.has(one));
+  const retries = new Set(followed.values());
+  const isLong = (one: Request): boolean => durationOf(one) > (1 + TIMEOUT_SPREAD) * timeoutUs + toleranceUs;
+  const single = others.filter((one) => !retries.has(one));
+  // With hedging, a request succeeds without its later attempts.
+  const unawaited = others.filter(
+    (one) => retries.has(one) && !one.caller!.hasFailed && one.endUs > one.caller!.endUs + toleranceUs,
+  );
+  if (
+    single.length < MIN_OWN_FAILURES ||
+    single.filter(isLong).length > 0.01 * single.length ||
+    unawaited.length > MIN_TIMED_OUT * retries.size
+  )
+    return;
+  for (const one of [
+    ...followed.keys(),
+    ...others.filter((last) => retries.has(last) && durationOf(last) > timeoutUs),
+  ])
+    [one.outcome, one.receivedUs] = ["timeout", one.sentUs + timeoutUs];
+}
+
+const MAX_UNTRACED_CALLS = 100;
+
 /** Returns the failures that share one duration, which the successes among `all` hardly reach. */
 function findTimedOut(
   failures: readonly Request[],
@@ -307,7 +351,12 @@ function reliablyTimed(attempts: readonly Request[]): Request[] {
   const gapOf = (one: Request): number => callTimeOf(one) - (one.endUs - one.startUs);
   const gaps = sortedOf(attempts.map(gapOf));
   const maxGapUs = gaps.length === 0 ? 0 : 3 * Math.max(0, percentile(gaps, 0.9)) + MIN_STEP_US;
-  return attempts.filter((one) => (one.outage ?? one.caller?.outage) !== "timeout" && gapOf(one) <= maxGapUs);
+  // A server span that is longer than the request that made the call was not awaited.
+  const wasAwaited = (one: Request): boolean =>
+    one.hasClientSpan || one.caller === undefined || callTimeOf(one) <= durationOf(one.caller);
+  return attempts.filter(
+    (one) => (one.outage ?? one.caller?.outage) !== "timeout" && gapOf(one) <= maxGapUs && wasAwaited(one),
+  );
 }
 
 /**
@@ -741,6 +790,11 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
     last < 0 ? Infinity : percentile(later[last]!, 0.5) / Math.max(1, percentile(first!, 0.5));
   const isCapped = growth !== undefined && growth > 1.25 && lastGrowth < 0.7 * pow(growth, last + 2);
   const cap = formatMeasured(Number((backoffUs * Math.max(1, isCapped ? lastGrowth : 1)).toPrecision(2)));
+  const hasStopped =
+    isCapped && percentile(later[last]!, 0.5) < 1.25 * percentile(later[last - 1] ?? second!, 0.5);
+  const maxBackoff: Finding = hasStopped
+    ? measured(cap, "later waits stopped growing")
+    : { value: cap, basis: "assumed", detail: "later waits grew more slowly" };
   // Use a round factor unless it differs by more than late timers and chance can explain.
   const error = 0.04 + (hasJitter ? (2 * (1 - lowest)) / Math.sqrt(second?.length ?? 1) : 0);
   const ratio = Math.max(1, growth ?? 2);
@@ -748,7 +802,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
   const round = isRough && Math.abs(ratio - 2) <= error * ratio ? 2 : Math.round(2 * ratio) / 2;
   const multiplier = Math.abs(round - ratio) <= error * ratio ? round : Number(ratio.toFixed(1));
   const findings: [string, Finding][] = [
-    ...(isCapped ? [["maxBackoff", measured(cap, "later waits stopped growing")] as [string, Finding]] : []),
+    ...(isCapped ? [["maxBackoff", maxBackoff] as [string, Finding]] : []),
     [
       "initialBackoff",
       measured(

@@ -2,7 +2,14 @@
 import { formatList, groupDigits, pluralize, sum } from "../../base/index.ts";
 import { alignProcesses, markClockSteps } from "./clock-steps.ts";
 import { markPauses } from "./pauses.ts";
-import { callTimeOf, linkRetries, markOutages, markTimeouts, medianOf } from "./policies.ts";
+import {
+  callTimeOf,
+  linkRetries,
+  markOutages,
+  markTimeouts,
+  markUntracedTimeouts,
+  medianOf,
+} from "./policies.ts";
 import {
   callsOf,
   endpointsOf,
@@ -30,7 +37,10 @@ export const attemptsByCaller = (service: Service): Map<Service, Request[]> =>
 export function refineCalls({ services, toleranceUs, notes, repeats }: CallGraph): Map<Service, Shedding> {
   alignProcesses(services);
   for (const service of services)
-    for (const attempts of attemptsByCaller(service).values()) markTimeouts(attempts);
+    for (const attempts of attemptsByCaller(service).values()) {
+      markTimeouts(attempts);
+      markUntracedTimeouts(attempts, toleranceUs);
+    }
   const late = services.flatMap((service) => {
     const count = sum(endpointsOf([service]).map(trimLateEnds));
     return count === 0 ? [] : `${pluralize(count, "span")} of ${labelOf(service)}`;

@@ -10,8 +10,8 @@ const HEADER = `# Imported from traces. A comment gives the basis of each settin
 #   lower bound  the true value is at least this
 #   assumed      the traces do not show it
 # Settings that are not listed have their defaults, which are assumed: for example, random balancing and unbounded queues.
-# Unless a sampling rate is stated, the traces are taken to have every request. If some are missing, the load is higher,
-# and service times can include waits. Probabilities hold at the recorded load, but a cache changes them with the load.`;
+# Unless a sampling rate is stated, the traces are taken to have every request. If some are missing, the load and the limits
+# can be higher, and service times can include waits. Probabilities hold at the recorded load, but a cache changes them with the load.`;
 
 /** A list goes on several lines if it is longer than this. */
 const MAX_INLINE_LENGTH = 70;

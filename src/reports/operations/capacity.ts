@@ -279,7 +279,8 @@ function describeSlo(projection: Projection, searches: readonly LoadLimits[]): s
   const opening = groups.size > 1 ? `The SLOs of ${names} are missed` : `The SLO of ${names} is missed`;
   if (searches.every(({ isSloAlwaysMissed }) => isSloAlwaysMissed))
     return `**${opening} ${doc.link("even at a very light load", run)}**, so more capacity may not help.`;
-  const caveat = slo.low === 0 ? " No run confirms it at a lower load." : "";
+  const caveat =
+    slo.low === 0 ? " This is only an upper bound, because no run confirms the SLO at a lower load." : "";
   return `**${opening} ${doc.link(formatLimit(projection, slo), run)}.**${caveat}`;
 }
 

@@ -357,7 +357,7 @@ function symptomTable({ doc }: ReportContext, entry: Entry, entries: readonly En
       ],
       rows,
     ),
-    "Times are relative to the start of the failure. Each value covers a whole window, so a short peak can be much higher. A request can fail or end after the system has recovered.",
+    "Times are relative to the start of the failure. Queue lengths, waiters and lags are the maximum of any replica in a window. Rates, ratios and means cover the whole window, so a short peak can be much higher. A request can fail or end after the system has recovered.",
     ...list(lookalikes),
   ];
 }

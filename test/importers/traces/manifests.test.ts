@@ -418,3 +418,11 @@ it("retries timeouts only as an assumption, and not if the route that retries th
     retryOn: ["error", "rejected"],
   });
 });
+
+it("says that two routes cover the same calls", async () => {
+  const route = (name: string, timeout: string): string =>
+    routes(`{ ${TO_REVIEWS}, timeout: ${timeout} }`).replace("name: reviews", `name: ${name}`);
+  const { at, notes } = await imported([CALM, route("a", "1s"), route("b", "2s")]);
+  expect(at(`${POLICY}.deadline`)).toBe("1s");
+  expect(notes).toMatch(/because VirtualService a also covers the calls from web .*: VirtualService b/);
+});

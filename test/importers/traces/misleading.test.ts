@@ -1679,3 +1679,40 @@ it.each([
   const { text } = await importedSpans(traces(200 * rate, rate, (t) => db(clock(t), clock(t) + 10)));
   expect(text).toMatch(new RegExp(`rate: .* # assumed: .*${detail}`));
 });
+
+describe("server spans that share one client span", () => {
+  /** `next` returns the start of another attempt, if there is one. The client span ends at `end`. */
+  const proxied = (next: (last: Span, count: number) => number | undefined, end: (all: Span[]) => number) =>
+    importedSpans(
+      traces(1_500, 5, (t, _, random) => {
+        const all: Span[] = [];
+        for (let from: number | undefined = t; from !== undefined; from = next(all.at(-1)!, all.length))
+          all.push(db(from, from - 130 * Math.log(random())));
+        const to = end(all);
+        const outcome = all.every((one) => one.to > to || one.to - one.from > 400) ? { error: "504" } : {};
+        return web(
+          t - 2,
+          to + 2,
+          [{ ...call("web", all[0]!), to: to + 1, children: all, ...outcome }],
+          outcome,
+        );
+      }),
+    );
+  const isSlow = ({ from, to }: Span): boolean => to - from > 200;
+
+  it("show the timeout and the attempts of a proxy", async () => {
+    const { at } = await proxied(
+      (last, count) => (isSlow(last) && count < 3 ? last.from + 225 : undefined),
+      (all) => Math.min(all.at(-1)!.to, all.at(-1)!.from + 200),
+    );
+    expect(at("services.web.policies.db")).toMatchObject({ timeout: "200ms", retry: { maxAttempts: 3 } });
+  });
+
+  it("show no timeout if they are hedged", async () => {
+    const { text } = await proxied(
+      (last, count) => (isSlow(last) && count < 2 ? last.from + 200 : undefined),
+      (all) => Math.min(...all.map(({ to }) => to)),
+    );
+    expect(text).not.toMatch(/timeout: .* # measured/);
+  });
+});
