@@ -53,7 +53,7 @@ export {
   formatScope,
 } from "./long-runs.ts";
 export * from "./study/analyze.ts";
-export { checksOf, type CellChecks } from "./study/checks.ts";
+export { checksOf, describeWeakTest, type CellChecks } from "./study/checks.ts";
 export { MAX_STUDY_SEEDS } from "../scenario/index.ts";
 export { isBinary } from "./study/criteria.ts";
 export type { Observation } from "./study/jobs.ts";

@@ -145,13 +145,14 @@ describe("requirements", () => {
     ],
     ...(
       [
-        ["read: 1", "writes"],
-        ["write: 1", "reads"],
+        ["read: 1", 1, "writes"],
+        ["write: 1", 1, "reads"],
+        ["read: 1, write: 1", 1_000_000, "reads of written keys"],
       ] as const
-    ).map(([mix, missing]): [string, string, RegExp] => [
+    ).map(([mix, keys, missing]): [string, string, RegExp] => [
       `a consistency model is checked without ${missing}`,
-      `with: { services.s: { program: single-node }, clients.users.mix: { ${mix} } }, require: check(linearizable) == valid`,
-      new RegExp(`the run has no ${missing}, so it cannot violate linearizable`),
+      `with: { services.s: { program: single-node }, clients.users.mix: { ${mix} }, clients.users.keys: ${keys} }, require: check(linearizable) == valid`,
+      /only 0 reads during or just after a write/,
     ]),
     [
       "the clients send no request of the counted kind",

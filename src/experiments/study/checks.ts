@@ -1,6 +1,8 @@
 /** Summarizes the verdicts of the scenario's `checks` over the runs of one cell. */
+import { pluralize, sum, valuesOf } from "../../base/index.ts";
 import { levelsOf, weakerThan } from "../../checkers/index.ts";
-import { isSelfCheck, worstVerdict, type Verdict } from "../../scenario/index.ts";
+import { toOperations } from "../../history/index.ts";
+import { isSelfCheck, worstVerdict, type Run, type Verdict } from "../../scenario/index.ts";
 import type { StudyRun } from "./jobs.ts";
 
 /** The outcome of the scenario's own `checks` in one cell. */
@@ -46,4 +48,33 @@ export function checkVerdictsOf(runs: readonly StudyRun[]): Map<string, Verdict>
   return new Map(
     Array.from(names, (name) => [name, worstVerdict(runs.map(({ checks }) => checks[name] ?? "unknown"))]),
   );
+}
+
+/** Returns whether some checks include a consistency model of single objects, such as linearizability. */
+export const hasObjectModel = (checks: readonly string[]): boolean =>
+  levelsOf("objects").some(({ name }) => checks.includes(name));
+
+/** A read is close to a write if it starts before this long after the write's end. */
+const CLOSE_US = 10_000;
+/** If a tenth of the close reads is stale, this many miss all of them with a probability of 4%. */
+const MIN_CLOSE_READS = 30;
+
+/** Counts the successful operations that can return a value, and that closely follow or overlap an update of their key. */
+export function countCloseReads({ history }: Run["cluster"]): number {
+  const updatedUntilUs = new Map<string | undefined, number>();
+  let count = 0;
+  for (const { f, key, type, invokeUs = 0, completeUs = invokeUs } of toOperations(valuesOf(history))) {
+    const untilUs = updatedUntilUs.get(key) ?? -Infinity;
+    if (f !== "write" && type === "ok" && invokeUs <= untilUs + CLOSE_US) count++;
+    if (f !== "read" && type !== "fail") updatedUntilUs.set(key, Math.max(untilUs, completeUs));
+  }
+  return count;
+}
+
+/** Describes runs that would probably pass a consistency check even if the design had stale reads. */
+export function describeWeakTest(runs: readonly StudyRun[]): string | undefined {
+  const count = sum(runs.map(({ closeReads = Infinity }) => closeReads));
+  return count < MIN_CLOSE_READS
+    ? `all runs together have only ${pluralize(count, "read")} during or just after a write of the same key, and a consistency check needs ${MIN_CLOSE_READS}. Send both reads and writes, to fewer \`keys\``
+    : undefined;
 }

@@ -17,6 +17,7 @@ import {
   type Objective,
   type Scenario,
 } from "../../scenario/index.ts";
+import { hasObjectModel } from "./checks.ts";
 
 /** One column of a study's matrix. */
 export interface Criterion {
@@ -30,6 +31,8 @@ export interface Criterion {
   readonly limit?: number;
   /** Set if another requirement limits the metric from the other side. No value within both limits is then better. */
   readonly isBand?: true;
+  /** Set if it requires a consistency model of objects. */
+  readonly needsCloseReads?: true;
   /** Set if it is about the long term, so that long runs must confirm it. */
   readonly isLongTerm?: true;
   /** The comparisons of a metric with a limit in a compound requirement, such as `a or b`, or the metrics in its arithmetic. */
@@ -142,6 +145,7 @@ function parseRequirement(claim: Claim, bounded: Objective["bounded"]): ParsedCr
       isRequired: true,
       isHigherBetter: true,
       ...(parts.length > 0 && { parts: parts.map(([part]) => part) }),
+      ...(hasObjectModel(checksReferencedBy([claim])) && { needsCloseReads: true as const }),
     },
     claim,
     parts: parts.map(([, objective]) => objective),

@@ -1,6 +1,5 @@
 /** The jobs of a study: one that plans it, and one for each run. */
 import { ok, recordOf, referencesIn, sum, type InputError, type Result } from "../../base/index.ts";
-import { levelsOf } from "../../checkers/index.ts";
 import {
   boundedBelow,
   checksReferencedBy,
@@ -17,12 +16,9 @@ import {
   isDelayed,
   isOpenEnded,
   limitsCount,
-  requestLog,
   Topology,
-  type Claim,
   type Measurement,
   type Objective,
-  type Run,
   type Scenario,
   type Verdict,
 } from "../../scenario/index.ts";
@@ -37,6 +33,7 @@ import {
   type SweepSet,
   type SweepSource,
 } from "../sweep/sweep.ts";
+import { countCloseReads, hasObjectModel } from "./checks.ts";
 import { criteriaOf, isAverage, type ParsedCriterion } from "./criteria.ts";
 import { planStudy, type StudyPlan } from "./plan.ts";
 import {
@@ -73,6 +70,8 @@ export interface StudyRun {
   readonly observations: readonly Observation[];
   /** The verdict of each of the scenario's `checks` that applies. */
   readonly checks: Readonly<Record<string, Verdict>>;
+  /** Set if a consistency model of objects is checked. See `countCloseReads`. */
+  readonly closeReads?: number;
   /** Set if the run stopped early, as at a limit. The note of each observation gives the reason. */
   readonly isUnfinished?: true;
   /** Describes a fault that had no effect. */
@@ -264,8 +263,6 @@ function measure(
       (result.verdict === "valid" || objective === undefined)
     )
       return { value: null, ...measured, verdict: "unknown", evidence: stalled };
-    const vacuous = result?.verdict === "valid" && describeVacuousCheck(claim!, cluster);
-    if (typeof vacuous === "string") return { value: null, verdict: "unknown", evidence: vacuous };
     const short = requests.map(whyShort).find(Boolean);
     if (short !== undefined && result?.verdict !== "invalid")
       return {
@@ -339,6 +336,7 @@ function measure(
         verdict === "inapplicable" || !listed.includes(name) ? [] : [[name, verdict] as const],
       ),
     ),
+    ...(hasObjectModel(checks) && { closeReads: countCloseReads(cluster) }),
     ...(skipped && { skippedFault: `"${skipped.text}" had no effect: ${skipped.why}` }),
     ...(growingBacklog !== undefined && { growingBacklog }),
     requests: addRequests(undefined, report),
@@ -347,17 +345,6 @@ function measure(
     ...(repairUs > 0 && { repairUs }),
     ...(isLong && fillingCache(cluster) !== undefined && { isWarming: true }),
   };
-}
-
-/** Describes a consistency model that holds only because the run lacks reads or writes. */
-function describeVacuousCheck(claim: Claim, cluster: Run["cluster"]): string | undefined {
-  const model = levelsOf("objects").find(({ name }) => checksReferencedBy([claim]).includes(name));
-  if (model === undefined) return undefined;
-  const kinds = new Set(Array.from(requestLog(cluster).values()).flatMap((own) => [...own.keys()]));
-  const missing = kinds.has("read") ? "writes" : kinds.has("write") ? "reads" : undefined;
-  return kinds.size === 1 && missing !== undefined
-    ? `the run has no ${missing}, so it cannot violate ${model.name}`
-    : undefined;
 }
 
 /** `check(…) == valid` is false for a check without a verdict, but the run then shows no violation. */

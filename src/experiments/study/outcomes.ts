@@ -12,6 +12,7 @@ import {
 import { differenceOf } from "../sweep/cell-sweep.ts";
 import { tooFewFor, type TooFew } from "../sweep/cell.ts";
 import { LONG_RUN_FACTOR, type SweepSet } from "../sweep/sweep.ts";
+import { describeWeakTest } from "./checks.ts";
 import { isAverage, isBinary, limitsAverage, magnitudeOf, maxOf, type Criterion } from "./criteria.ts";
 import type { Observation, StudyRun } from "./jobs.ts";
 
@@ -273,6 +274,8 @@ function describeSmallSample(
 ): string | undefined {
   // A long run starts as the normal run with the same seed does.
   const all = criterion.isLongTerm === true ? [...longRuns, ...runs.slice(longRuns.length)] : runs;
+  const weak = criterion.needsCloseReads && describeWeakTest(all);
+  if (weak !== undefined) return weak;
   return (criterion.parts ?? [criterion]).flatMap((part, at) => {
     const { metric = "", limit = 0 } = part;
     const counts = all.flatMap(

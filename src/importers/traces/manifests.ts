@@ -513,7 +513,7 @@ class ManifestMerger {
         : [group, "policy"];
     const policy = sectionOf(owner, key);
     const bounds = callers.get(caller)!;
-    for (const [part, finding] of route) {
+    for (const [part, finding] of bounds.hasTracedRetries ? withOuterRetries(route) : route) {
       const [seen, stated] =
         part === "retry"
           ? [attemptsOf(policy), attemptsOf(route)!]
@@ -549,11 +549,24 @@ function mergeRetry(policy: Findings, route: Findings, { retried }: PolicyBounds
   return new Map([...sectionOf(policy, "retry"), ...merged, ...kept]);
 }
 
+/** Marks a route's deadline as assumed, for calls whose retries have client spans and so can be the application's. */
+function withOuterRetries(route: Findings): Findings {
+  const deadline = findingOf(route, "deadline");
+  if (deadline === undefined) return route;
+  return new Map(route).set("deadline", {
+    value: deadline.value,
+    basis: "assumed",
+    detail:
+      "the route's timeout; it limits each attempt instead if the application makes the recorded retries",
+    alternative: WITHOUT_POLICY["deadline"],
+  });
+}
+
 /** Marks a route's policy as assumed, because the calls may match an earlier route, which is `rival`, or none. */
 function withRival(policy: Findings, rival: Findings | undefined, detail: string): Findings {
   return new Map(
     Array.from(policy, ([key, one]): [string, Finding | Findings] => {
-      const other = rival?.get(key);
+      const other = rival?.get(key) ?? (key === "deadline" ? rival?.get("timeout") : undefined);
       if (one instanceof Map) return [key, withRival(one, other as Findings | undefined, detail)];
       const alternative = (other as Finding | undefined)?.value ?? WITHOUT_POLICY[key];
       const isOpen = key in WITHOUT_POLICY && alternative !== one.value;
@@ -722,10 +735,12 @@ function policyOfRoute(
   };
   const policy: Findings = new Map();
   const [deadline, perTry] = [durationOf("timeout", timeout), durationOf("perTryTimeout", perTryTimeout)];
-  if (perTry !== undefined) policy.set("timeout", measured(perTry, source));
-  if (deadline !== undefined) policy.set("deadline", measured(deadline, source));
-  if (!isRecord(retries)) return policy;
   const count = countOf(attempts ?? 0);
+  // Each of the application's own attempts is a new request to the proxy, with a timeout of its own.
+  const isSingle = !count && deadline !== undefined && !(durationUsOf(perTry) < durationUsOf(deadline));
+  if (isSingle || perTry !== undefined) policy.set("timeout", measured(isSingle ? deadline : perTry, source));
+  if (count && deadline !== undefined) policy.set("deadline", measured(deadline, source));
+  if (!isRecord(retries)) return policy;
   if (count === undefined) ignore("`attempts`");
   if (count === undefined) return policy;
   const retry = sectionOf(policy, "retry").set(

@@ -435,6 +435,8 @@ export interface PolicyBounds {
   readonly minDeadlineUs: number;
   /** Most abandoned attempts ended within this time. Infinity if few were abandoned. */
   readonly maxTimeoutUs: number;
+  /** Whether some retry has a client span of its own. */
+  readonly hasTracedRetries: boolean;
   /** For each outcome that was retried, the failures that it stands for. */
   readonly retried: readonly (readonly string[])[];
 }
@@ -457,6 +459,7 @@ export function policyBoundsOf(calls: readonly Request[], toleranceUs: number): 
       abandoned.length < MIN_OWN_FAILURES
         ? Infinity
         : (1 + TIMEOUT_SPREAD) * percentile(abandoned, 0.9) + toleranceUs,
+    hasTracedRetries: failed.some(({ retry }) => retry?.hasClientSpan === true),
     retried: (["timeout", "error"] as const)
       .filter((kind) => failed.some(({ outcome, retry }) => outcome === kind && retry !== undefined))
       .map((kind) => FAILURES[kind]),
@@ -569,7 +572,7 @@ function latestTimeoutOf(attempts: readonly Request[], toleranceUs: number): Fin
     ? {
         value,
         basis: "assumed",
-        detail: `that of the last ${MIN_LATEST_TIMEOUTS} timeouts; earlier calls do not fit it`,
+        detail: `that of the last ${MIN_LATEST_TIMEOUTS} timeouts; other calls do not fit it`,
         alternative: overall.alternative === value ? overall.value : overall.alternative,
       }
     : overall;

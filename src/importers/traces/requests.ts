@@ -140,6 +140,8 @@ class GraphBuilder {
   readonly #samplingRates = new Map<Request, number>();
   /** The addresses of each peer that client spans name. */
   readonly #addresses = new Map<string, Set<string>>();
+  /** The host names with several parts that name a service. */
+  readonly #hosts = new Set<string>();
   readonly #counts = { skewed: 0, batches: 0, orphans: 0, droppedFailures: 0 };
 
   constructor(table: SpanTable) {
@@ -191,6 +193,8 @@ class GraphBuilder {
       batches > 0 &&
         `${pluralize(batches, "consumer span")} handled a batch of messages. Each message is given an equal part of its batch's time.`,
       ...services.flatMap((service) => mergeRareNames(service) ?? []),
+      this.#hosts.size > 0 &&
+        `These services are named after host names, which can contain the name of a customer, so review them before you share the scenario: ${formatList([...this.#hosts])}.`,
       withPaths.length > 0 &&
         `The endpoints of ${formatList(withPaths)} are named after URL paths, because their spans have no \`http.route\`. A name can still contain an ID or a user name, so review the names before you share the scenario.`,
     ].filter((note) => note !== false);
@@ -557,6 +561,7 @@ class GraphBuilder {
     const isForeign = own !== this.#owners[row]!.endpoint.service.name;
     const host = address.replace(/:\d*$/, "");
     const named = peer || (isForeign ? own : /^[\d.]*$|[:[]|^localhost$/.test(host) ? "" : host);
+    if (named === host && host.includes(".")) this.#hosts.add(host);
     // The address keeps unnamed systems apart. `labelOf` removes it, so that it does not enter the scenario.
     const addresses = this.#addresses.get(peer)?.size ?? 0;
     const isApart = isProduct && addresses > 1 && addresses <= MAX_DATABASES;

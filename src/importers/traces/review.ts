@@ -235,6 +235,7 @@ export function compareLatencies(
     ? `${fit} A good fit at the recorded load does not validate predictions at other loads.`
     : "No endpoint has enough requests to judge the fit.";
   const footnote =
+    " Latencies are those of successful requests." +
     (rows.some((row) => row.includes("unknown", 1))
       ? " A measured latency is unknown if no request succeeded. A p99 is also unknown with under 100 requests, or if timeouts cut over 1% of them short."
       : "") +
@@ -242,9 +243,14 @@ export function compareLatencies(
       ? ` With "none", no request succeeded within the simulated ${formatTime(1e6 * comparedSecondsOf(system))}.`
       : "") +
     (rows.some((row) => row.some((cell) => cell.endsWith("*"))) ? " * Too few requests to judge." : "");
+  const balancing = system.services.some(
+    ({ name, instances }) => instances > 1 && misfits.some((one) => one.startsWith(`${name}.`)),
+  )
+    ? " Simulated calls go to a random replica. If yours use round robin or least connections, add a `load-balancer`."
+    : "";
   const misfit =
     system.overload === undefined
-      ? `The scenario does not reproduce the recorded latency or errors of ${formatList(misfits)}, so its predictions are uncertain.`
+      ? `The scenario does not reproduce the recorded latency or errors of ${formatList(misfits)}, so its predictions are uncertain.${balancing}`
       : `The recording does not validate the scenario for ${formatList(misfits)}. Its backlog grows, so the latency differs widely from run to run.`;
   const isLoadStated = [...settingsOf(system.settings)].some(
     ([path, { detail }]) => detail === STATED && /^clients\..*\.rate$/.test(path),

@@ -7,7 +7,7 @@ import { describeBasis, type Finding, type Findings } from "./setting.ts";
 
 const HEADER = `# Imported from traces. A comment gives the basis of each setting, and of all numbers in it:
 #   measured     the traces show it, or a manifest or you stated it
-#   lower bound  the true value is at least this
+#   lower bound  the true value is at least this, apart from sampling error
 #   assumed      the traces do not show it
 # Settings that are not listed have their defaults, which are assumed: for example, random balancing and unbounded queues.
 # Unless a sampling rate is stated, the traces are taken to have every request. If some are missing, the load and the limits

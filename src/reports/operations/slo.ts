@@ -505,9 +505,12 @@ function headline(groups: readonly Group[], runs: readonly SloRun[]): string {
     (monthly === "unknown" ? "" : ` Normal operation uses ${monthly} of its error budget each month.`) +
     (group.tooShort === undefined ? "" : ` The runs do not represent a month: ${group.tooShort}.`);
   if (!hasFaults) return opening;
-  const hit = groups
-    .filter(({ slo }) => slo.isConfigured === group.slo.isConfigured)
-    .reduce((most, one) => (mean(addedUseOf(one)) > mean(addedUseOf(most)) ? one : most));
+  const exposed = groups.some(({ isExposed }) => isExposed) ? groups.filter((one) => one.isExposed) : groups;
+  // A group whose requests hang has used no budget yet.
+  const harmOf = (one: Group): number => mean(addedUseOf(one)) + (one.isOngoing ? Number.EPSILON : 0);
+  const hit = exposed
+    .filter(({ slo }) => slo.isConfigured === exposed[0]!.slo.isConfigured)
+    .reduce((most, one) => (harmOf(one) > harmOf(most) ? one : most));
   const budget = hit === group ? "its monthly error budget" : `the monthly error budget of ${hit.slo.name}`;
   const ending = hit.isOngoing
     ? runs[0]!.isRepeating

@@ -26,7 +26,8 @@ export function formatOutcome(column: StudyColumn, outcome: Outcome): [value: st
   const { observations, estimate, isLowerBound, range, tooFew, long } = outcome;
   const count = (value: number | null): number => observations.filter((one) => one.value === value).length;
   const ofRuns = (part: number): string => `${part} of ${pluralize(observations.length, "run")}`;
-  if (isBinary(column)) return [ofRuns(count(1)), count(null) === 0 ? "" : `${count(null)} unknown`];
+  if (isBinary(column) && count(null) < observations.length)
+    return [ofRuns(count(1)), count(null) === 0 ? "" : `${count(null)} unknown`];
   if (estimate === undefined)
     return ["no value", count(null) < observations.length ? `in ${ofRuns(count(null))}` : ""];
   if (estimate.value === Infinity)

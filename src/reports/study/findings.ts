@@ -2,6 +2,7 @@
 import { formatList, formatPercent, formatTime, formatWordList, pluralize } from "../../base/index.ts";
 import {
   checksOf,
+  describeWeakTest,
   fallsBehind,
   formatFailedRequests,
   isBinary,
@@ -53,6 +54,15 @@ export interface StudyFindings {
   readonly notes: readonly string[];
 }
 
+/** What the headline says about a candidate that meets every requirement, with a test of the runs of one cell. */
+const RESERVATIONS: readonly (readonly [string, (runs: CandidateResult["runs"][number]) => boolean])[] = [
+  ["a backlog keeps growing", fallsBehind],
+  [
+    "no request succeeds",
+    (runs) => runs.every(({ requests }) => !!requests?.failed && requests.failed === requests.completed),
+  ],
+];
+
 /** @param chosen - The candidates that must meet every requirement. Default: the study's `decision`, if it has one. */
 export function findingsOf(result: StudyResult, chosen: readonly string[] = []): StudyFindings {
   const names = chosen.length > 0 ? chosen : [result.plan.decision ?? []].flat();
@@ -60,18 +70,19 @@ export function findingsOf(result: StudyResult, chosen: readonly string[] = []):
     .map((point) => describePoint(result, point))
     .filter(({ effects }) => effects.length > 0);
   const { verdict, headline } = conclude(result, names);
-  const behind = result.candidates.filter(
-    (one) =>
-      one.verdict === "valid" &&
-      (names.length === 0 || names.includes(one.name)) &&
-      one.runs.some(fallsBehind),
+  const passing = result.candidates.filter(
+    (one) => one.verdict === "valid" && (names.length === 0 || names.includes(one.name)),
   );
+  const reservations = RESERVATIONS.flatMap(([text, applies]) => {
+    const own = passing.filter(({ runs }) => runs.some(applies));
+    return own.length === 0 ? [] : text + (result.candidates.length === 1 ? "" : ` with ${listOf(own)}`);
+  });
   return {
     verdict,
     headline:
-      behind.length === 0
+      reservations.length === 0
         ? headline
-        : `${headline} However, a backlog keeps growing${result.candidates.length === 1 ? "" : ` with ${listOf(behind)}`}; see Risks.`,
+        : `${headline} However, ${reservations.join(", and ")}; see Risks.`,
     front: describeFront(result),
     tradeOffPoints: points.filter(isTradeOff),
     sensitivityPoints: points.filter((point) => !isTradeOff(point)),
@@ -345,7 +356,10 @@ function notesOf(result: StudyResult): string[] {
             : [],
         )
         .find((observation) => observation.transient !== undefined)?.transient;
+      const isChecked = one.runs[index]!.some(({ checks }) => Object.values(checks).includes("valid"));
+      const weak = isChecked ? describeWeakTest(one.runs[index]!) : undefined;
       return [
+        ...(weak === undefined ? [] : [{ cell, text: `The checks can pass by chance: ${weak}.` }]),
         ...(skipped.length === 0
           ? []
           : [{ cell, text: `In ${pluralize(skipped.length, "run")}, ${skipped[0]!}.` }]),

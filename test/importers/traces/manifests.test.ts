@@ -221,7 +221,7 @@ describe("a VirtualService", () => {
 
   it("leaves the attempts unknown if it has only a timeout", async () => {
     const { at } = await imported([CALM, routes(`{ ${TO_REVIEWS}, timeout: 2s }`)]);
-    expect(at(POLICY)).toEqual({ timeout: "2s", deadline: "2s", retry: { maxAttempts: 1 } });
+    expect(at(POLICY)).toEqual({ timeout: "2s", retry: { maxAttempts: 1 } });
     expect(Object.keys(at("assumptions") as object)).toContain(`${POLICY}.retry.maxAttempts`);
   });
 
@@ -261,7 +261,7 @@ describe("a VirtualService", () => {
   it("uses a route whose prefix matches every request, and not the one after it", async () => {
     const first = `{ match: [{ uri: { prefix: / } }], timeout: 1m30s, ${TO_REVIEWS} }`;
     const { at, notes } = await imported([CALM, routes(`${first}, { timeout: 1s, ${TO_REVIEWS} }`)]);
-    expect(at(`${POLICY}.deadline`)).toBe("90s");
+    expect(at(`${POLICY}.timeout`)).toBe("90s");
     expect(notes).toContain("the later routes of VirtualService reviews");
   });
 });
@@ -310,9 +310,16 @@ describe("a manifest that contradicts the traces", () => {
     }),
   );
 
+  it("is not one whose timeout limits each of the application's attempts", async () => {
+    const { at } = await imported([retried, routes(`{ ${TO_REVIEWS}, timeout: 50ms }`)]);
+    expect([at(`${POLICY}.timeout`), at(`${POLICY}.deadline`)]).toEqual(["50ms", undefined]);
+    const both = routes(`{ ${TO_REVIEWS}, timeout: 1s, retries: { attempts: 2 } }`);
+    expect((await imported([retried, both])).text).toContain("deadline: 1s # assumed");
+  });
+
   it.each([
     ["retries: { attempts: 2, perTryTimeout: 10ms }", "timeout", "30s", "later successes"],
-    ["timeout: 50ms", "deadline", undefined, "later successes"],
+    ["timeout: 50ms, retries: { attempts: 2 }", "deadline", undefined, "later successes"],
     ["retries: { attempts: 1, retryOn: 5xx }", "retry.maxAttempts", 3, "more attempts"],
     ["retries: { attempts: 4, retryOn: '504' }", "retry.maxAttempts", 3, "retries of other failures"],
   ])("with `%s` is ignored", async (route, key, value, conflict) => {
@@ -377,7 +384,7 @@ it.each([
 ])("applies a route to the host %s only if that is the traced service", async (host, isApplied) => {
   const route = routes(`{ timeout: 9s, route: [{ destination: { host: ${host} } }] }`);
   const { at } = await imported([CALM, route.replace("hosts: [reviews]", `hosts: [${host}]`)]);
-  expect(at(`${POLICY}.deadline`)).toBe(isApplied ? "9s" : undefined);
+  expect(at(`${POLICY}.timeout`)).toBe(isApplied ? "9s" : "30s");
 });
 
 it.each([
@@ -388,7 +395,7 @@ it.each([
     "hosts:",
     `exportTo: ${exportTo}, hosts:`,
   );
-  expect((await imported([CALM, manifest])).text).toContain(`deadline: 1s # ${basis}`);
+  expect((await imported([CALM, manifest])).text).toContain(`timeout: 1s # ${basis}`);
 });
 
 it("gives an autoscaler the CPU requests of all containers in a pod", async () => {
@@ -423,6 +430,6 @@ it("says that two routes cover the same calls", async () => {
   const route = (name: string, timeout: string): string =>
     routes(`{ ${TO_REVIEWS}, timeout: ${timeout} }`).replace("name: reviews", `name: ${name}`);
   const { at, notes } = await imported([CALM, route("a", "1s"), route("b", "2s")]);
-  expect(at(`${POLICY}.deadline`)).toBe("1s");
+  expect(at(`${POLICY}.timeout`)).toBe("1s");
   expect(notes).toMatch(/because VirtualService a also covers the calls from web .*: VirtualService b/);
 });
