@@ -1046,7 +1046,7 @@ clients:
 faults: [{ ${fault} }]
 run: { until: 10s }`,
     );
-    expect(text).toContain("The simulated incident uses 0% of its monthly error budget. ");
+    expect(text).toMatch(/The simulated incident uses .* of the monthly error budget of ops/);
     expect(text).toMatch(/^\| users \| .* \| 0% \| no limit found \|$/m);
     expect(text).toMatch(/^\| ops \| .* \| unknown[^|]*\|$/m);
   });

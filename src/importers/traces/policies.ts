@@ -838,7 +838,7 @@ function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][]
         retry !== undefined &&
         call.sentUs >= failed!.receivedUs &&
         call.receivedUs <= retry.sentUs &&
-        5 * callTimeOf(call) > retry.sentUs - failed!.receivedUs,
+        callTimeOf(call) > TIMEOUT_SPREAD * (retry.sentUs - failed!.receivedUs),
     ),
   );
   const isBusy = 2 * filled.length > first!.length;

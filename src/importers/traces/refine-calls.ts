@@ -168,12 +168,20 @@ const wasAwaited = ({ outcome, hasFailed, outage }: Request): boolean =>
 function markBackground(endpoint: Endpoint, toleranceUs: number): string[] {
   for (const request of endpoint.requests) alignClocks(request);
   const calls = callsOf(endpoint.requests).filter(isSynchronous);
+  const outliving = new Set(
+    calls.filter(
+      (call) => call.hasClientSpan && wasAwaited(call.caller!) && outlivesCaller(call, toleranceUs),
+    ),
+  );
+  // With a quorum or a race, each of several calls sometimes outlives the request.
+  const isOnlyTarget = new Set(Array.from(outliving, (call) => call.endpoint)).size === 1;
   return [...Map.groupBy(calls, (call) => call.endpoint)].flatMap(([target, own]) => {
     const judged = own.filter(({ caller }) => wasAwaited(caller!));
     const late = judged.filter(
       (call) => call.receivedUs - call.caller!.endUs > toleranceUs + callTimeOf(call) / 2,
     );
-    if (2 * late.length <= judged.length) return [];
+    if (2 * late.length <= judged.length && !(isOnlyTarget && isIgnored(judged, outliving, toleranceUs)))
+      return [];
     for (const call of own) {
       call.topic = "";
       // The time until a call that starts after the response is not the caller's work.
@@ -182,6 +190,25 @@ function markBackground(endpoint: Endpoint, toleranceUs: number): string[] {
     }
     return `${labelOf(endpoint.service)} → ${labelOf(target.service)}`;
   });
+}
+
+/** Fewer calls that outlive their request, or a smaller fraction, can be due to wrong times. */
+export const [MIN_OUTLIVING, MIN_OUTLIVING_SHARE] = [5, 0.01];
+
+/** Returns whether a call clearly ends after the request that made it. */
+export const outlivesCaller = (call: Request, toleranceUs: number): boolean =>
+  call.topic === undefined && call.receivedUs - call.caller!.endUs > toleranceUs + callTimeOf(call) / 10;
+
+/** Returns whether requests end no later if their one call to a target is slow. They would if they waited for a while. */
+function isIgnored(calls: readonly Request[], outliving: ReadonlySet<Request>, toleranceUs: number): boolean {
+  const late = calls.filter((call) => outliving.has(call));
+  if (late.length < Math.max(MIN_OUTLIVING, MIN_OUTLIVING_SHARE * calls.length)) return false;
+  if (new Set(calls.map(({ caller }) => caller)).size < calls.length) return false;
+  const tailOf = (call: Request): number => {
+    const { calls: all, startUs, endUs } = call.caller!;
+    return endUs - all.reduce((us, one) => (one === call ? us : Math.max(us, one.receivedUs)), startUs);
+  };
+  return medianOf(late.map(tailOf)) <= 1.25 * medianOf(calls.map(tailOf)) + toleranceUs;
 }
 
 /** Moves each call that has only its server's times into its caller's span, if it fits there. */

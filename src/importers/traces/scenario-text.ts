@@ -10,6 +10,7 @@ const HEADER = `# Imported from traces. A comment gives the basis of each settin
 #   lower bound  the true value is at least this, apart from sampling error
 #   assumed      the traces do not show it
 # Settings that are not listed have their defaults, which are assumed: for example, random balancing and unbounded queues.
+# A request is assumed to wait for each call, and to fail with it, unless the traces show otherwise.
 # Unless a sampling rate is stated, the traces are taken to have every request. If some are missing, the load and the limits
 # can be higher, and service times can include waits. Probabilities hold at the recorded load, but a cache changes them with the load.`;
 

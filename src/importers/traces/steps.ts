@@ -22,6 +22,7 @@ import {
   serverTimeoutOf,
 } from "./policies.ts";
 import { leadEndOf } from "./queueing.ts";
+import { MIN_OUTLIVING, MIN_OUTLIVING_SHARE, outlivesCaller } from "./refine-calls.ts";
 import { callsOf, type Endpoint, type Request, type Service } from "./requests.ts";
 
 /** A step in the scenario format. */
@@ -97,7 +98,7 @@ const DEPENDENT = "calls that depend on each other are drawn independently";
 const MIN_CHOICES = 100;
 
 const QUORUM =
-  "requests succeed before all of their calls have ended, as with a quorum or hedging, and wait for them only in the scenario";
+  "requests succeed before all of their calls have ended, as with a quorum, hedging or background calls, and wait for them only in the scenario";
 
 /** The time at which the caller continues. It does not wait for an asynchronous call. */
 const doneAt = (call: Request): number =>
@@ -297,11 +298,11 @@ class StepBuilder {
         .toSorted((a, b) => toleranceOf(a) - toleranceOf(b))
         .at(0),
     );
-    const isUnawaited = ({ topic, sentUs, receivedUs, caller }: Request): boolean =>
-      topic === undefined &&
-      receivedUs - caller!.endUs > this.#context.toleranceUs + (receivedUs - sentUs) / 10;
-    const early = this.#samples.filter(({ calls }) => calls.length > 1 && calls.some(isUnawaited));
-    if (early.length > MIN_OVERLAP * this.#samples.length) this.caveats.add(QUORUM);
+    const early = this.#samples.filter(({ calls }) =>
+      calls.some((call) => outlivesCaller(call, this.#context.toleranceUs)),
+    );
+    if (early.length >= Math.max(MIN_OUTLIVING, MIN_OUTLIVING_SHARE * this.#samples.length))
+      this.caveats.add(QUORUM);
     const retried = this.#samples.filter(({ calls }) => calls.some(({ retry }) => retry !== undefined));
     if (2 * retried.filter(repeatsOtherCalls).length > retried.length)
       this.caveats.add("a retry repeats several calls, and the scenario retries only the one that failed");

@@ -472,7 +472,7 @@ function formatIncidents({ runs, normal, isOngoing, inconclusive, tooShort, bloc
   const left = 1 - mean(normal.map(burnRateOf));
   if (left <= 0) return "none";
   if (normal.some(({ verdict }) => verdict === "undecided")) return "unknown";
-  if (isOngoing) return "unknown, because the incident outlasts the run";
+  if (isOngoing) return "unknown, because the incident outlasts the run or repeats";
   if (inconclusive !== undefined) return "unknown, because the incident may outlast the run";
   const added = meanOf(addedUseOf({ runs, normal }));
   const { value, low = value, high = value } = added;

@@ -130,7 +130,7 @@ export function describeMethod({ seeds, confidence, columns, candidates }: Study
   const method =
     seeds === 1
       ? "Each value is from one run, so it has no confidence interval."
-      : `Each value is the mean of ${seeds} runs with the same seeds for all designs, with its ${toPercent(confidence)}% confidence interval. A value without an interval was the same in every run.`;
+      : `Each value is the mean of ${seeds} runs with the same seeds for all designs, with its ${toPercent(confidence)}% confidence interval. A value without an interval was the same in every run.${candidates.length > 1 ? " Comparisons use wider intervals, because there are several; more seeds narrow them." : ""}`;
   const hasLongRuns = candidates.some(({ outcomes }) => outcomes.some(({ long }) => long !== undefined));
   const hasChecks = candidates.some(({ runs }) => runs.some(([run]) => Object.keys(run!.checks).length > 0));
   const hasCosts = columns.some(({ metric }) => /^\S*cost(?: |$)/.test(metric ?? ""));

@@ -162,6 +162,9 @@ function describeFront({ candidates, seeds, plan }: StudyResult): string[] {
   const options = failing.length === front.length ? front : front.filter((one) => !failing.includes(one));
   return [
     `On the Pareto front: ${formatWordList(options.map((one) => quote(one) + flawOf(one)))}. No other candidate is shown to be better in one criterion and as good in the rest.`,
+    ...(front.length > 1 && front.some(({ outcomes }) => outcomes.some(({ status }) => status === "unknown"))
+      ? ["A requirement whose result is unknown can keep a candidate on the front."]
+      : []),
     ...front
       .filter((one) => !options.includes(one))
       .map(
@@ -325,7 +328,9 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
         cell.findIndex(({ checks }) => checks[violated[0] ?? ""] === "invalid"),
         `Violates ${formatList(violated)}${where}.`,
       ),
-      ...(lossy === undefined ? [] : finding(0, `${lossy} No criterion measures the availability.`)),
+      ...(lossy === undefined
+        ? []
+        : finding(0, `${lossy} No criterion measures the availability${where === "" ? "" : " there"}.`)),
       ...(degraded > MIN_DEGRADED
         ? finding(
             0,

@@ -1716,3 +1716,18 @@ describe("server spans that share one client span", () => {
     expect(text).not.toMatch(/timeout: .* # measured/);
   });
 });
+
+it.each([
+  ["never", 0, /these calls outlive the request .*: web → audit/i],
+  ["for up to 50 ms", 50, /requests succeed before all of their calls have ended/],
+])("notices a call that outlives a sixth of the requests, which wait %s", async (_, patience, note) => {
+  const { notes } = await importedSpans(
+    traces(900, 5, (t, __, random) => {
+      const [audit, api] = [t + 10 + (random() < 1 / 6 ? 150 : 20 * random()), t + 40 + 40 * random()];
+      const calls = [db(t + 2, audit, { service: "audit" }), db(t + 2, api)].map((one) => call("web", one));
+      return web(t, Math.max(api, Math.min(audit, api + patience)) + 3, calls);
+    }),
+  );
+  expect(notes).toMatch(note);
+  expect(notes.includes("go through a queue")).toBe(patience === 0);
+});
