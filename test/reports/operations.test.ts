@@ -1028,7 +1028,7 @@ clients:
 faults: [{ at: 2s, crash: other, for: 1s }]
 run: { until: 10s }`,
     );
-    expect(text).toMatch(/users \(SLO: 95%\).* The simulated incident uses (at least )?0% of/);
+    expect(text).toMatch(/users \(SLO: 95%\).* of the monthly error budget of ops/);
     expect(text).toMatch(/^\| users \| .* \| (at least )?0% \| [^|]* \|$/m);
   });
 

@@ -90,7 +90,7 @@ async function runStudy(name: string, flags: StudyFlags): Promise<ExitCode> {
     printLine("The study has no `require`, so no result can make this command fail.", true);
   if (ended !== undefined)
     printLine(
-      `Stopped ${result === undefined ? "before the first seed had finished" : result.seeds < study.seeds ? `after ${result.seeds} of ${study.seeds} seeds` : "before the long runs had finished"} (${STOP_REASON_TEXT[ended]}).`,
+      `Stopped ${result === undefined ? "before the first seed had finished" : result.seeds < study.seeds ? `after ${result.seeds} of ${study.seeds} seeds` : "before the long runs had finished"} (${STOP_REASON_TEXT[ended]}).${result?.columns.some(({ isLongTerm }) => isLongTerm) === true ? " Long runs come last, and can still overturn any verdict or difference above." : ""}`,
       true,
     );
   return ended === undefined ? exitCodeOf(verdict) : EXIT.unknown;

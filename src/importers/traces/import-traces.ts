@@ -100,27 +100,36 @@ async function readFiles(
   for (const { name, chunks } of files) {
     const reader = new SpanReader(table);
     let manifest: string | false | undefined;
+    let isJson: boolean | undefined;
     const integrity = await decodeStream(counted(chunks), (text) => {
-      if (text !== "") manifest ??= isManifest(text) && "";
+      if (text !== "")
+        [manifest, isJson] = [manifest ?? (isManifest(text) && ""), isJson ?? /^\s*[[{]/.test(text)];
       if (manifest === false) reader.push(text);
       else if (manifest !== undefined && manifest.length <= MAX_MANIFEST_LENGTH) manifest += text;
     });
     const isIntact = integrity === "intact";
+    if (typeof manifest === "string") {
+      // The last document can end within a value.
+      const soundLength = integrity === "corrupt" ? 0 : Math.max(0, manifest.lastIndexOf("\n---"));
+      if (!isIntact)
+        notes.push(
+          `The gzip data of ${name} is truncated or damaged, so ${soundLength === 0 ? "it was" : "its last object and any later ones were"} ignored.`,
+        );
+      const read = readManifests(name, isIntact ? manifest : manifest.slice(0, soundLength));
+      if (!read.ok) return read;
+      for (const one of read.value) manifests.push(one);
+      continue;
+    }
     if (integrity === "truncated")
       notes.push(`The gzip data of ${name} is truncated or damaged. The part before the damage was read.`);
     if (integrity === "corrupt")
       notes.push(
         `The gzip data of ${name} is invalid or fails its checksum. The spans that were read from it can have wrong names and times, so export it again.`,
       );
-    if (typeof manifest === "string") {
-      const read = readManifests(name, manifest);
-      if (!read.ok) return read;
-      for (const one of read.value) manifests.push(one);
-      continue;
-    }
     const damage = reader.end(name);
     spans += reader.spans;
-    isDamaged ||= !isIntact || (damage !== undefined && (reader.spans > 0 || files.length === 1));
+    isDamaged ||=
+      !isIntact || (damage !== undefined && (reader.spans > 0 || files.length === 1 || isJson === true));
     if (reader.spans === 0) notes.push(`${name} has no complete spans in a known format, and was ignored.`);
     else if (damage !== undefined && isIntact) notes.push(damage);
   }

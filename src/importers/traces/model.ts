@@ -112,7 +112,7 @@ const SHARED_WAITS = "its service time includes waits for the requests of anothe
 const BAD_REPLICA = "its errors come mostly from some replicas, and the scenario spreads them over all";
 const HIDDEN_CALLS = "the spans of some calls are missing, so their time counts as work";
 const HIDDEN_WAITS = "its service time includes the waits behind requests whose spans are missing";
-const CHANGED_CALLS = "the calls that it makes change during the recording, and the scenario has the average";
+const CHANGED_CALLS = "the number or order of its calls changes during the recording";
 const REGULAR_CALLS =
   "a call recurs too regularly for a probability, as behind a cache with a TTL, so the scenario can make too many at a higher load";
 const CHANGED_ERRORS =

@@ -291,7 +291,9 @@ function risksOf(result: StudyResult, candidate: number): Finding[] {
     }[status]();
     const state = formatStatus(outcome).replace(/^met$/, "nearly missed");
     const text = `${columnLabel(result, column)}: ${state}${status === "unknown" ? ":" : "."} ${detail}`;
-    const run = runOf(result, candidate, column.scenario, long?.contradicting ?? worst);
+    const cited =
+      status === "unknown" ? observations.findIndex((one) => one.evidence === outcome.reason) : -1;
+    const run = runOf(result, candidate, column.scenario, long?.contradicting ?? (cited < 0 ? worst : cited));
     const set = long?.contradicting === undefined ? run.set : [...run.set, ...long.set];
     const isUndecided = status === "unknown" || status === "borderline";
     return [{ candidate, text, run: { ...run, set }, ...(isUndecided && { isUndecided }) }];

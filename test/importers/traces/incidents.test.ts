@@ -294,7 +294,7 @@ it.each<[string, (index: number) => boolean, boolean]>([
   const { text } = await importedSpans(
     traces(1_200, 20, (t, index) => (isCalled(index) ? served(t) : request(t, t + 1, []))),
   );
-  expect(/home:.* # assumed: .*the calls that it makes change/.test(text)).toBe(isMarked);
+  expect(/home:.* # assumed: .*the number or order of its calls changes/.test(text)).toBe(isMarked);
 });
 
 it.each([

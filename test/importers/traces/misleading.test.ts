@@ -1731,3 +1731,19 @@ it.each([
   expect(notes).toMatch(note);
   expect(notes.includes("go through a queue")).toBe(patience === 0);
 });
+
+it("gives a lower bound of the rate if one file ends before its first span", async () => {
+  const text = toOtlp(fifo(200, 10));
+  expect((await imported([text, text.slice(0, 150)])).text).toMatch(/rate: .* # lower bound/);
+  expect((await imported([text, "Notes on {the recording"])).text).toMatch(/rate: .* # measured/);
+});
+
+it("ignores the last object of a truncated manifest", async () => {
+  const deployment = (name: string): string =>
+    `apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: ${name} }\nspec:\n  replicas: 12`;
+  // Without compression, the last 9 bytes are the final digit and the trailer.
+  const manifest = gzipSync(`${deployment("web")}\n---\n${deployment("db")}`, { level: 0 }).subarray(0, -9);
+  const { at, notes } = await imported([toOtlp(fifo(200, 10).map(around)), manifest]);
+  expect([at("services.web.replicas"), at("services.db.replicas")]).toEqual([12, undefined]);
+  expect(notes).toContain("its last object and any later ones were ignored");
+});
