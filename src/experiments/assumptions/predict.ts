@@ -71,7 +71,8 @@ export function runAssumptionJob(
   const parsed = parseVariant(source, []);
   if (!parsed.ok) return parsed;
   const scenario = parsed.value;
-  const assumptions = openAssumptions(scenario);
+  // An effect that is already stated needs no runs.
+  const assumptions = openAssumptions(scenario).filter(({ effect }) => effect === undefined);
   const { resources, omitted } = estimateCapacity(scenario);
   const callsPerRun = (sum(resources.map(({ load }) => load[1])) * RUN_US) / 1e6;
   const isTooLong = callsPerRun * RUNS_PER_VARIANT * (2 + 3 * assumptions.length) > MAX_CALLS;

@@ -24,6 +24,7 @@ export interface Load {
   readonly toUs: number;
   /** Whether some requests are known to be missing from the traces. */
   readonly isSampled: boolean;
+  readonly isDamaged: boolean;
   readonly isEvenlySpaced: boolean;
   /** Whether the number of requests in flight stays in a narrow range. A queue of independent arrivals drains or grows. */
   readonly isBounded: boolean;
@@ -191,7 +192,10 @@ export function inferLoad(
       const period = hasRate && recordings.length > 1 ? " in the period that gives the load" : "";
       return { value, perSecond: own, basis: "assumed", detail: `too few traces${period} to measure a rate` };
     }
-    const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}`;
+    const sample = isSampled
+      ? `, in a sample of ${formatPercent(length / sum(recorded.map(weightOf)), 1)}`
+      : "";
+    const evidence = `${pluralize(length, "request")} in ${formatTime(toUs - fromUs)}${sample}`;
     if (some.some(({ isMistimed }) => isMistimed))
       return { value, perSecond: own, basis: "assumed", detail: `${evidence}, by a clock that was set back` };
     if (some.some(({ instance }) => repeats.get(instance)?.startsOver === true)) {
@@ -237,6 +241,7 @@ export function inferLoad(
     fromUs,
     toUs: endUs,
     isSampled,
+    isDamaged,
     isEvenlySpaced,
     isBounded,
     overload: isOverloaded ? { arrivalsUs: lastUs - fromUs, responsesUs: endUs - fromUs } : undefined,

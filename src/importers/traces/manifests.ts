@@ -615,11 +615,13 @@ function conflictOf(
   if (part === "retry") {
     if ((seen?.value as number) > (attemptsOf(route)!.value as number)) return "more attempts";
     const retryOn = (findingOf(sectionOf(route, part), "retryOn")?.value ?? []) as string[];
+    if (retryOn.includes("error") && bounds.attemptsOnError < (attemptsOf(route)!.value as number))
+      return "errors with fewer attempts";
     const isCovered = bounds.retried.every((failures) => failures.some((one) => retryOn.includes(one)));
     return isCovered ? undefined : "retries of other failures";
   }
   const us = durationUsOf(findingOf(route, part)!.value);
-  if (us < (part === "timeout" ? bounds.minTimeoutUs : bounds.minDeadlineUs)) return "later successes";
+  if (us < (part === "timeout" ? bounds.minTimeoutUs : bounds.minDeadlineUs)) return "later responses";
   return part === "timeout" && us > bounds.maxTimeoutUs ? "earlier timeouts" : undefined;
 }
 

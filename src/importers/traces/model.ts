@@ -111,7 +111,7 @@ const CHANGED_WORK =
 const SHARED_WAITS = "its service time includes waits for the requests of another service";
 const BAD_REPLICA = "its errors come mostly from some replicas, and the scenario spreads them over all";
 const HIDDEN_CALLS = "the spans of some calls are missing, so their time counts as work";
-const HIDDEN_WAITS = "its service time includes the waits behind requests whose spans are missing";
+const HIDDEN_WAITS = "its service time can include the waits behind requests whose spans are missing";
 const CHANGED_CALLS = "the number or order of its calls changes during the recording";
 const REGULAR_CALLS =
   "a call recurs too regularly for a probability, as behind a cache with a TTL, so the scenario can make too many at a higher load";
@@ -401,7 +401,7 @@ class ModelBuilder {
     )?.releaseOffsetUs;
     const notes = [
       offsetUs !== undefined &&
-        `The waits in ${label} fit best if a slot is ${describeRelease(offsetUs)}. ${offsetUs < 0 ? "The cause can be a streamed response, a pool that only a part of the request holds, a limit that changed or that replicas share, or traces that are a sample (see `--sampling-rate`). The scenario has a pool for that part." : "The cause can be cleanup after the response, or a limit that changed. The scenario adds that time to the work, so its latency is too high."}`,
+        `The waits in ${label} fit best if a slot is ${describeRelease(offsetUs)}. ${this.#load.isDamaged ? "The spans that the damaged file lacks can have that effect. " : ""}${offsetUs < 0 ? "The cause can be a streamed response, a pool that only a part of the request holds, a limit that changed or that replicas share, or traces that are a sample (see `--sampling-rate`). The scenario has a pool for that part." : "The cause can be cleanup after the response, or a limit that changed. The scenario adds that time to the work, so its latency is too high."}`,
       uneven !== undefined &&
         `The replicas of ${label} have different limits, from ${uneven.atLeast} to at least ${uneven.highest}. The scenario gives all of them the lowest, because that replica saturates first under an even load. Its latency is then too high.`,
       imbalance !== undefined &&
@@ -554,7 +554,7 @@ class ModelBuilder {
       );
     const transactional = endpointsOf([service]).filter((one) => this.#mayHoldConnection(one));
     const fitted = this.#concurrencyOf(service, limit);
-    const hasHiddenWaits = limit.isReached && hasLostSpans(requests);
+    const hasHiddenWaits = limit.isReached && (hasLostSpans(requests) || this.#load.isDamaged);
     // A resource that two services share leaves unexplained waits in at least one of them.
     const neighbors = (
       fitted.basis === "measured"
@@ -870,16 +870,21 @@ class ModelBuilder {
       group.set("calls", {
         value: mix.length === 1 ? this.#pathOf(shares[0]!.endpoint) : this.#names.get(target)!,
       });
-      group.set(
-        "rate",
+      const found: Finding =
         this.#loadScale === 1
           ? rate
           : {
               value: `${offered}/s`,
               basis: "assumed",
               detail: `a closed loop saturated the system at ${perSecond}/s`,
-            },
-      );
+            };
+      group.set("rate", {
+        ...found,
+        ...(found.basis !== "measured" && {
+          alternative: `${2 * offered}/s`,
+          effect: `its share of every utilization doubles; the traces give only ${found.basis === "assumed" ? "an estimate" : "a lower bound"}`,
+        }),
+      });
       const doubt =
         mix.length > 1 && hasChangingMix(typical)
           ? "the average; it changes during the recording"

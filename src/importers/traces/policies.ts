@@ -429,12 +429,14 @@ function endWithCallers(attempts: readonly Request[], toleranceUs: number): bool
 
 /** What the calls from one service to another show about any policy that a manifest states for them. */
 export interface PolicyBounds {
-  /** A shorter timeout would have ended a successful attempt. */
+  /** A shorter timeout would have ended an attempt that got a response. */
   readonly minTimeoutUs: number;
-  /** A shorter deadline would have ended a successful call. */
+  /** A shorter deadline would have ended a call that got a response. */
   readonly minDeadlineUs: number;
   /** Most abandoned attempts ended within this time. Infinity if few were abandoned. */
   readonly maxTimeoutUs: number;
+  /** The usual number of attempts of a call that ended with an error. Infinity if few did. */
+  readonly attemptsOnError: number;
   /** Whether some retry has a client span of its own. */
   readonly hasTracedRetries: boolean;
   /** For each outcome that was retried, the failures that it stands for. */
@@ -443,13 +445,20 @@ export interface PolicyBounds {
 
 export function policyBoundsOf(calls: readonly Request[], toleranceUs: number): PolicyBounds {
   const timed = new Set(reliablyTimed(calls.map(lastAttemptOf)));
-  const succeeded = calls.filter((call) => {
+  const answered = calls.filter((call) => {
     const last = lastAttemptOf(call);
-    // During an outage, a server span can succeed after its untraced caller has hung up.
-    return last.outcome === "ok" && timed.has(last) && (last.hasClientSpan || last.outage === undefined);
+    // Another error can come from a proxy, after several timeouts.
+    const isFromServer = last.outcome === "error" && last.source === "server" && last.hasFailed;
+    // During an outage, a server span can end after its untraced caller has hung up.
+    return (
+      (last.outcome === "ok" || isFromServer) &&
+      timed.has(last) &&
+      (last.hasClientSpan || last.outage === undefined)
+    );
   });
-  const attemptUs = longestRepeated(succeeded.map((call) => periodOf(lastAttemptOf(call))));
-  const callUs = longestRepeated(succeeded.map((call) => [call.sentUs, lastAttemptOf(call).receivedUs]));
+  const attemptUs = longestRepeated(answered.map((call) => periodOf(lastAttemptOf(call))));
+  const callUs = longestRepeated(answered.map((call) => [call.sentUs, lastAttemptOf(call).receivedUs]));
+  const errors = calls.filter((call) => call.caller !== undefined && lastAttemptOf(call).outcome === "error");
   const failed = calls.filter(({ outcome }) => outcome !== "ok").flatMap(attemptsOf);
   const abandoned = sortedOf(failed.filter(({ outcome }) => outcome === "timeout").map(callTimeOf));
   return {
@@ -459,6 +468,8 @@ export function policyBoundsOf(calls: readonly Request[], toleranceUs: number): 
       abandoned.length < MIN_OWN_FAILURES
         ? Infinity
         : (1 + TIMEOUT_SPREAD) * percentile(abandoned, 0.9) + toleranceUs,
+    attemptsOnError:
+      errors.length < MIN_OWN_FAILURES ? Infinity : medianOf(errors.map((call) => attemptsOf(call).length)),
     hasTracedRetries: failed.some(({ retry }) => retry?.hasClientSpan === true),
     retried: (["timeout", "error"] as const)
       .filter((kind) => failed.some(({ outcome, retry }) => outcome === kind && retry !== undefined))

@@ -153,7 +153,7 @@ export const LATENCY_COLUMNS = [
 
 /** With fewer requests, a percentile is too uncertain to judge. */
 const MIN_REQUESTS = { p50: 30, p99: 300 };
-const TOLERANCES = { p50: 0.1, p99: 0.25 };
+const TOLERANCES = { p50: 0.1, p99: 0.25, errorRate: 0.002 };
 /** The fraction of the recorded goodput that a scenario may miss, beyond the sampling error. */
 const MAX_SHORTFALL = 0.05;
 
@@ -199,7 +199,7 @@ export function compareLatencies(
     const simulatedRate = own === undefined || own.requests === 0 ? 0 : own.errors / own.requests;
     let isOff =
       Math.abs(simulatedRate - errorRate) >
-      0.01 + 3 * Math.sqrt(Math.max(simulatedRate, errorRate) / requests);
+      TOLERANCES.errorRate + 3 * Math.sqrt(Math.max(simulatedRate, errorRate) / requests);
     const cells = (["p50", "p99"] as const).flatMap((key) => {
       const [measuredUs, ms] = [latency[`${key}Us`], own?.[`${key}Ms`] ?? undefined];
       const text = ms === undefined ? "none" : formatTime(1_000 * ms);

@@ -30,9 +30,8 @@ export function formatScenario(
   const open = assumptionsOf(system);
   const assumptions = [...new Set([...(effects?.keys() ?? []), ...open.keys()])].flatMap((setting) => {
     if (!open.has(setting)) return [];
-    const { value, alternative } = open.get(setting)!;
-    const effect = effects?.has(setting) === true && { effect: effects.get(setting) };
-    return `  ${formatFlowYaml(setting)}: ${formatFlowYaml({ value, alternative, ...effect })}`;
+    const { value, alternative, effect = effects?.get(setting) } = open.get(setting)!;
+    return `  ${formatFlowYaml(setting)}: ${formatFlowYaml({ value, alternative, ...(effect !== undefined && { effect }) })}`;
   });
   return [
     HEADER,

@@ -15,6 +15,8 @@ export interface Finding {
   readonly atLeast?: number | string | undefined;
   /** Another value that the traces allow. The effect of the assumption is measured with it. */
   readonly alternative?: unknown;
+  /** The effect of the alternative, if it is known without a simulation. */
+  readonly effect?: string;
   /** The findings of which a map consists. They replace it when one of them becomes known. */
   readonly parts?: Findings;
 }

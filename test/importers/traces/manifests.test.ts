@@ -318,8 +318,8 @@ describe("a manifest that contradicts the traces", () => {
   });
 
   it.each([
-    ["retries: { attempts: 2, perTryTimeout: 10ms }", "timeout", "30s", "later successes"],
-    ["timeout: 50ms, retries: { attempts: 2 }", "deadline", undefined, "later successes"],
+    ["retries: { attempts: 2, perTryTimeout: 10ms }", "timeout", "30s", "later responses"],
+    ["timeout: 50ms, retries: { attempts: 2 }", "deadline", undefined, "later responses"],
     ["retries: { attempts: 1, retryOn: 5xx }", "retry.maxAttempts", 3, "more attempts"],
     ["retries: { attempts: 4, retryOn: '504' }", "retry.maxAttempts", 3, "retries of other failures"],
   ])("with `%s` is ignored", async (route, key, value, conflict) => {
@@ -432,4 +432,22 @@ it("says that two routes cover the same calls", async () => {
   const { at, notes } = await imported([CALM, route("a", "1s"), route("b", "2s")]);
   expect(at(`${POLICY}.timeout`)).toBe("1s");
   expect(notes).toMatch(/because VirtualService a also covers the calls from web .*: VirtualService b/);
+});
+
+it.each([
+  ["retries: { attempts: 3, retryOn: 5xx }", "retry.maxAttempts", 1, "errors with fewer attempts"],
+  ["retries: { attempts: 1, retryOn: '503', perTryTimeout: 100ms }", "timeout", "30s", "later responses"],
+  ["timeout: 100ms, retries: { attempts: 1 }", "deadline", undefined, "later responses"],
+])("ignores `%s` if slow errors were not retried", async (route, key, value, conflict) => {
+  const spans = traces(100, 1, (at, index) =>
+    index % 10 === 0
+      ? {
+          ...request(at, at, at + 400),
+          children: [call("web", { service: "reviews.shop", from: at, to: at + 300 + index, error: "" })],
+        }
+      : request(at, at, at + 20),
+  );
+  const { at, notes } = await imported([toOtlp(spans), routes(`{ ${TO_REVIEWS}, ${route} }`)]);
+  expect(at(`${POLICY}.${key}`)).toBe(value);
+  expect(notes).toContain(`the traces show ${conflict}`);
 });

@@ -8,7 +8,7 @@ import {
   withAnswer,
   type ImportedSystem,
 } from "../../../src/importers/index.ts";
-import { createRun, estimateCapacity, type Scenario } from "../../../src/scenario/index.ts";
+import { createRun, estimateCapacity, warningsOf, type Scenario } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 import { call, example, imported, importedSpans, slots, toOtlp, traces, type Span } from "./recording.ts";
 
@@ -1736,6 +1736,12 @@ it("gives a lower bound of the rate if one file ends before its first span", asy
   const text = toOtlp(fifo(200, 10));
   expect((await imported([text, text.slice(0, 150)])).text).toMatch(/rate: .* # lower bound/);
   expect((await imported([text, "Notes on {the recording"])).text).toMatch(/rate: .* # measured/);
+});
+
+it("repeats with its results that a damaged file gives only a lower bound of the load", async () => {
+  const { scenario, text } = await imported([toOtlp(fifo(2_000, 30)).slice(0, -100)]);
+  expect(warningsOf(scenario).join()).toMatch(/Assumes that `clients.users.rate` is .* only a lower bound/);
+  expect(text).toMatch(/get: .* # assumed: .* requests whose spans are missing/);
 });
 
 it("ignores the last object of a truncated manifest", async () => {
