@@ -16,7 +16,7 @@ import {
 } from "../../base/index.ts";
 import { valueAtPath } from "../../scenario/index.ts";
 import { UNLIMITED, type ImportedService, type Model } from "./model.ts";
-import type { PolicyBounds } from "./policies.ts";
+import { FAILURES, type PolicyBounds } from "./policies.ts";
 import { listOf } from "./span-formats.ts";
 import {
   durationUsOf,
@@ -537,13 +537,31 @@ class ManifestMerger {
 }
 
 /** Returns the retry settings of a route that agrees with the traces. If those show its attempts, what they measure stays. */
-function mergeRetry(policy: Findings, route: Findings, { retried }: PolicyBounds): Findings {
+function mergeRetry(policy: Findings, route: Findings, bounds: PolicyBounds): Findings {
+  const { retried, attemptsOnError, hasTracedRetries } = bounds;
   const seen = attemptsOf(policy);
   const merged = new Map(withOwnPolicy("retry", route, seen) as Findings);
   const retryOn = findingOf(merged, "retryOn");
   // Each recorded failure status becomes an `error` in the scenario, even a 503.
   if (retryOn !== undefined && retried.flat().includes("error"))
     merged.set("retryOn", { ...retryOn, value: [...new Set(["error", ...(retryOn.value as string[])])] });
+  const attempts = findingOf(merged, "maxAttempts")!.value as number;
+  if (attemptsOnError < attempts)
+    merged.set("maxAttempts", {
+      value: attempts,
+      basis: "assumed",
+      detail:
+        "the route's, but the traces show errors with fewer attempts; it is not in effect if it covers their status",
+      alternative: attemptsOnError,
+    });
+  const all = Object.values(FAILURES).flat();
+  if (hasTracedRetries)
+    for (const [key, { value }] of merged as Map<string, Finding>) {
+      const isOpen = key === "retryOn" && !(value as string[]).includes("timeout");
+      const detail = "the route's, but the application may make the recorded retries";
+      if (key !== "maxAttempts")
+        merged.set(key, { value, basis: "assumed", detail, ...(isOpen && { alternative: all }) });
+    }
   if (seen?.basis !== "measured") return merged;
   const kept = [...sectionOf(policy, "retry")].filter(([, one]) => (one as Finding).basis === "measured");
   return new Map([...sectionOf(policy, "retry"), ...merged, ...kept]);

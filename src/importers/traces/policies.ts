@@ -630,7 +630,10 @@ function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
 }
 
 /** The failures of the scenario format that each outcome stands for. */
-const FAILURES = { timeout: ["timeout"], error: ["error", "throttled", "rejected", "disconnected"] } as const;
+export const FAILURES = {
+  timeout: ["timeout"],
+  error: ["error", "throttled", "rejected", "disconnected"],
+} as const;
 
 /**
  * @param chains - The attempts of each call whose first attempt failed.

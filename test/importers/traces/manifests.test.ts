@@ -419,7 +419,9 @@ it("retries timeouts only as an assumption, and not if the route that retries th
   );
   expect((await imported([failing])).at("assumptions")).toHaveProperty([`${POLICY}.retry.retryOn`]);
   const route = routes(`{ ${TO_REVIEWS}, retries: { attempts: 2, retryOn: '503', perTryTimeout: 1s } }`);
-  expect((await imported([failing, route])).at(`${POLICY}.retry`)).toMatchObject({
+  const { at } = await imported([failing, route]);
+  expect(at("assumptions")).toHaveProperty([`${POLICY}.retry.retryOn`]);
+  expect(at(`${POLICY}.retry`)).toMatchObject({
     maxAttempts: 3,
     maxBackoff: "250ms",
     retryOn: ["error", "rejected"],
@@ -450,4 +452,8 @@ it.each([
   const { at, notes } = await imported([toOtlp(spans), routes(`{ ${TO_REVIEWS}, ${route} }`)]);
   expect(at(`${POLICY}.${key}`)).toBe(value);
   expect(notes).toContain(`the traces show ${conflict}`);
+  expect(at("assumptions")).toHaveProperty(
+    [`${POLICY}.retry.maxAttempts`, "alternative"],
+    value === 1 ? 3 : 1,
+  );
 });
