@@ -385,7 +385,9 @@ export function inferPolicy(calls: readonly Request[], toleranceUs: number): Fin
   const attempts = calls.concat(chains.flatMap((chain) => chain.slice(1)));
   const cut = findCutAttempts(chains, toleranceUs);
   const whole = cut.size === 0 ? attempts : attempts.filter((one) => !cut.has(one));
-  const policy: Findings = new Map([["timeout", withGrowth(latestTimeoutOf(whole, toleranceUs), chains)]]);
+  const policy: Findings = new Map([
+    ["timeout", findGrowingTimeout(calls, chains, toleranceUs) ?? latestTimeoutOf(whole, toleranceUs)],
+  ]);
   if (cut.size >= MIN_OWN_FAILURES) policy.set("deadline", deadlineOf(calls, cut, toleranceUs));
   const retry = retryOf(chains, calls.length, cut);
   const timeout = findingOf(policy, "timeout")!;
@@ -477,12 +479,17 @@ export function policyBoundsOf(calls: readonly Request[], toleranceUs: number): 
   };
 }
 
-/** Marks a timeout as assumed if retries often last longer than the attempts that timed out before them. */
-function withGrowth(timeout: Finding, chains: readonly (readonly Request[])[]): Finding {
+/** Returns the timeout of first attempts as an assumption, if retries often last longer than that. */
+function findGrowingTimeout(
+  calls: readonly Request[],
+  chains: readonly (readonly Request[])[],
+  toleranceUs: number,
+): Finding | undefined {
   const retried = chains.filter((chain) => chain.length > 1 && chain[0]!.outcome === "timeout");
   const longer = retried.filter(([first, second]) => callTimeOf(second!) > 1.25 * callTimeOf(first!));
-  if (timeout.basis !== "measured" || longer.length < Math.max(MIN_OWN_FAILURES, 0.05 * retried.length))
-    return timeout;
+  if (longer.length < Math.max(MIN_OWN_FAILURES, 0.05 * retried.length)) return undefined;
+  const timeout = timeoutOf(calls, toleranceUs);
+  if (timeout.basis !== "measured") return undefined;
   const alternative = formatMeasured(slowestOf(retried.flat()));
   return {
     ...timeout,
@@ -761,7 +768,7 @@ function unknownAttemptsOf(calls: number, failureRate: number, most: number, isU
   const failuresWith = (attempts: number): number => calls * pow(failureRate, attempts);
   const detail = isUnused
     ? "no call failed after all of them"
-    : "most failed calls ended sooner, as at a deadline";
+    : "most failed calls ended sooner, as at a deadline, or as replicas with fewer attempts do";
   if (!isUnused || failuresWith(most) < 3 || failureRate > 0.9)
     return { value: most, basis: "lower bound", detail, alternative: most + 2 };
   // Simulated attempts fail independently, so the lower bound would fail calls that the real system completed.

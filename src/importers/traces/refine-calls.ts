@@ -146,7 +146,7 @@ function describeGaps(services: readonly Service[]): string[] {
   );
   return [
     unserved.length > 0 &&
-      `Successful calls have no server span: ${formatList(unserved)}. An exporter drops spans when a burst fills its buffer. The traces may then also show too little load and queueing.`,
+      `Successful calls have no usable server span: ${formatList(unserved)}. An exporter drops spans when a burst fills its buffer. The traces may then also show too little load and queueing.`,
     unconsumed.length > 0 &&
       `Messages have no consumer span: ${formatList(unconsumed)}. They were still queued at the end of the recording, or were dropped, or their spans are missing.`,
     unlinked.size > 0 &&

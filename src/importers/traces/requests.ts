@@ -618,7 +618,7 @@ function mergeRareNames(service: Service): string | undefined {
   const ranked = [...service.endpoints.values()].sort((a, b) => b.requests.length - a.requests.length);
   for (const endpoint of ranked.slice(MAX_ENDPOINTS)) moveRequests(endpoint, () => ["other"]);
   if (service.endpoints.size === before) return undefined;
-  return `The ${before} span names of ${labelOf(service)} became ${pluralize(service.endpoints.size, "endpoint")}, because they are too many or appear to contain IDs.`;
+  return `The ${before} operations of ${labelOf(service)} became ${pluralize(service.endpoints.size, "endpoint")}, because they are too many or appear to contain IDs.`;
 }
 
 /** Builds the requests of a table. The spans that it leaves out are counted in the table's `dropped`. */

@@ -384,7 +384,7 @@ describe("load", () => {
     const { notes } = await importedSpans(
       traces(100, 1, (t, i) => web(t, t + 30, [{ ...to("db", t, t + 30), ...(i > 50 && { children: [] }) }])),
     );
-    expect(notes).toMatch(/have no server span: 49 calls to db/);
+    expect(notes).toMatch(/have no usable server span: 49 calls to db/);
   });
 });
 

@@ -905,7 +905,7 @@ it("finds timeouts that grow with each attempt, and the cap of a backoff", async
       return web(t, from, i % 50 === 0 ? attempts : [attempts[0]!, call("web", db(t + 301, t + 599))]);
     }),
   );
-  expect(text).toMatch(/timeout: \S+ # assumed/);
+  expect(text).toMatch(/timeout: 200ms # assumed: that of the first attempt/);
   expect(at("services.web.policies.db.retry.maxBackoff")).toBe("400ms");
 });
 
