@@ -38,7 +38,7 @@ it("prints the scenario, with the settings that the user states", async () => {
     "services.db.concurrency=8",
   );
   expect([code, out]).toEqual([0, expect.stringContaining("concurrency: 8 # measured: stated by you")]);
-  expect(out).toMatch(/rate: [12](?:\.\d+)?\/s # measured: 40 requests in [\d.]+ s\n/);
+  expect(out).toMatch(/rate: [12](?:\.\d+)?\/s # measured: 40 requests in [\d.]+ s, in a sample of 50%\n/);
 });
 
 it("warns about a stated value that has no effect", async () => {
